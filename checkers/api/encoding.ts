@@ -9,7 +9,7 @@ export { jsonLinesOf } from "../compact/json_lines.ts";
 export { EdnError, parseEdn } from "../formats/edn.ts";
 export { edn } from "../formats/edn_history.ts";
 export {
-  type Fields,
+  type EventFields,
   HistoryError,
   type TextFormat,
 } from "../formats/format.ts";

@@ -7,7 +7,7 @@
 import { NEMESIS, type Op, type OpType } from "../history.ts";
 import { NONE } from "../util/operation_table.ts";
 import { type Column } from "./column.ts";
-import { type Layout, type RecordColumns } from "./record_columns.ts";
+import { type RecordColumns, type RecordLayout } from "./record_columns.ts";
 import { type Code, MISSING } from "./value_pool.ts";
 
 /** The result of normalization, apart from the records themselves. */
@@ -32,7 +32,10 @@ export interface Annotations {
   /** Whether values are `[key, value]` pairs. */
   readonly isKeyed: boolean;
   /** Returns the fields of a normalized event in their order. */
-  readonly fieldsOf: (layout: Layout, isFault: boolean) => readonly string[];
+  readonly fieldsOf: (
+    layout: RecordLayout,
+    isFault: boolean,
+  ) => readonly string[];
 }
 
 export class CompactHistory {

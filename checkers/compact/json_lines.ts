@@ -9,7 +9,7 @@ import { stringifyJson } from "@glomers/common";
 import { ByteWriter, Encoded } from "./byte_writer.ts";
 import { type Column } from "./column.ts";
 import { type CompactHistory } from "./compact_history.ts";
-import { type Layout, Shape } from "./record_columns.ts";
+import { type RecordLayout, Shape } from "./record_columns.ts";
 import { type Code, MISSING } from "./value_pool.ts";
 
 /** The size of a chunk, in bytes. */
@@ -81,7 +81,7 @@ class LineWriter {
       .map((value) => new Encoded(stringifyJson(value ?? null)));
   }
 
-  #fieldsOf(layout: Layout, isFault: boolean): Field[] {
+  #fieldsOf(layout: RecordLayout, isFault: boolean): Field[] {
     const { records, annotations } = this.history;
     return annotations.fieldsOf(layout, isFault).map((name) => ({
       role: ROLES.get(name) ?? Role.Other,

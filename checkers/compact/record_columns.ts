@@ -22,15 +22,15 @@ export const enum Shape {
 }
 
 /** A sequence of field names, which the records that have it share. */
-export class Layout {
-  readonly #extensions: Layout[] = [];
+export class RecordLayout {
+  readonly #extensions: RecordLayout[] = [];
   /** The last of `names`. */
   readonly lastName: string | undefined;
 
   /** @param all the list of layouts, to which this layout is added */
   constructor(
     readonly names: readonly string[],
-    private readonly all: Layout[],
+    private readonly all: RecordLayout[],
     readonly id = all.length,
   ) {
     this.lastName = names.at(-1);
@@ -38,12 +38,12 @@ export class Layout {
   }
 
   /** Returns the layout that has one more name. */
-  followedBy(name: string): Layout {
+  followedBy(name: string): RecordLayout {
     const extensions = this.#extensions;
     for (let i = 0; i < extensions.length; i++) {
       if (extensions[i].lastName === name) return extensions[i];
     }
-    const extension = new Layout([...this.names, name], this.all);
+    const extension = new RecordLayout([...this.names, name], this.all);
     extensions.push(extension);
     return extension;
   }
@@ -51,8 +51,8 @@ export class Layout {
 
 export class RecordColumns {
   readonly pool = new ValuePool();
-  readonly layouts: Layout[] = [];
-  readonly #emptyLayout = new Layout([], this.layouts);
+  readonly layouts: RecordLayout[] = [];
+  readonly #emptyLayout = new RecordLayout([], this.layouts);
   readonly #layoutIds = new Column();
   readonly lines = new Column();
   readonly types = new Column();
@@ -125,7 +125,7 @@ export class RecordColumns {
     return this.#columnsByName.getOrInsertComputed(name, newColumn);
   }
 
-  layoutAt(position: number): Layout {
+  layoutAt(position: number): RecordLayout {
     return this.layouts[this.#layoutIds.get(position)];
   }
 

@@ -24,7 +24,7 @@ import { type Draft } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
-import { acceptableSums, type Range } from "../util/sums.ts";
+import { acceptableSums, type SumRange } from "../util/sums.ts";
 
 /** An add that did not fail. */
 interface Add {
@@ -39,7 +39,7 @@ interface Sums {
   /** The counter's value if only the acknowledged adds took effect. */
   readonly definite: bigint;
   readonly indeterminateCount: number;
-  readonly acceptable: readonly Range[];
+  readonly acceptable: readonly SumRange[];
 }
 
 function sumsOf(initial: bigint, adds: readonly Add[]): Sums {

@@ -72,7 +72,7 @@ const SEARCH_LIMIT = 30_000_000;
 const TRIES = 16;
 
 /** The result of a cycle search. */
-export interface Search {
+export interface CycleSearchResult {
   /** The cycles, shortest first. */
   readonly cycles: readonly Cycle[];
   /** Whether the search reached its work limit and may have missed a cycle. */
@@ -94,7 +94,7 @@ export function findCycles(
   graph: Graph,
   asksCausality = false,
   isTimeOfKeys = false,
-): Search {
+): CycleSearchResult {
   const places = new Int32Array(graph.size);
   let isIncomplete = false;
   const cycles = cyclicComponents(components(graph, ALL)).flatMap((members) => {

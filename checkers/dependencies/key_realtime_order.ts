@@ -4,13 +4,13 @@
  * @module
  */
 import { EdgeList } from "./graph.ts";
-import { addRealtimeOrder, type Timeline } from "./time_order.ts";
+import { addRealtimeOrder, type TransactionTimeline } from "./time_order.ts";
 
 /**
  * A timeline that also records the keys that each transaction accesses. The
  * keys of transaction `t` are `key.subarray(start[t], start[t + 1])`.
  */
-interface Keyed extends Timeline {
+interface Keyed extends TransactionTimeline {
   readonly start: Int32Array;
   readonly key: Int32Array;
   readonly keys: readonly unknown[];

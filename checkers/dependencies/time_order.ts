@@ -9,7 +9,7 @@ import { type Op } from "../history.ts";
 import { Status } from "../findings/anomalies.ts";
 
 /** The order in which numbered transactions were invoked and completed. */
-export interface Timeline {
+export interface TransactionTimeline {
   readonly count: number;
   /** The {@linkcode Status} of each transaction. */
   readonly status: Uint8Array;
@@ -30,7 +30,7 @@ export interface Timeline {
  */
 export function addProcessOrder(
   { count, ops, status }:
-    & Pick<Timeline, "count" | "status">
+    & Pick<TransactionTimeline, "count" | "status">
     & { readonly ops: readonly Pick<Op, "process">[] },
   edges: EdgeList,
   label: number,
@@ -54,7 +54,7 @@ export function addProcessOrder(
  * @param isVertex 1 for each transaction that committed or may have committed
  */
 export function addRealtimeOrder(
-  { count, events, status }: Timeline,
+  { count, events, status }: TransactionTimeline,
   edges: EdgeList,
   label: number,
   isVertex: Uint8Array,
@@ -85,7 +85,7 @@ export function addRealtimeOrder(
 
 /** Checks whether transaction `a` committed before `b` began. */
 export function endsBefore(
-  { events, status }: Timeline,
+  { events, status }: TransactionTimeline,
   a: number,
   b: number,
 ): boolean {

@@ -5,7 +5,7 @@
  * @module
  */
 import { copyJson, counted, MAX_DEPTH } from "@glomers/common";
-import { type Fields, HistoryError, show } from "./format.ts";
+import { type EventFields, HistoryError, show } from "./format.ts";
 import { type Records } from "./read.ts";
 
 /** The position of the record that a {@linkcode Converter} receives. */
@@ -54,7 +54,7 @@ export function convertRecords<File extends Records>(
   convert: Converter,
   name?: string,
 ): File {
-  const records: Fields[] = [];
+  const records: EventFields[] = [];
   const lines: number[] = [];
   let dropped = 0;
   for (const [position, record] of file.records.entries()) {
@@ -80,10 +80,10 @@ export function convertRecords<File extends Records>(
 }
 
 function convertRecord(
-  record: Fields,
+  record: EventFields,
   convert: Converter,
   origin: RecordOrigin,
-): Fields[] {
+): EventFields[] {
   const fail = (problem: string): HistoryError =>
     new HistoryError(`${problem}. The record is ${show(record)}`, origin.line);
   let result: unknown;
@@ -102,7 +102,7 @@ function convertRecord(
       );
     }
     const flaw = findNonJson(item, MAX_DEPTH);
-    if (flaw === undefined) return copyJson(item) as Fields;
+    if (flaw === undefined) return copyJson(item) as EventFields;
     throw fail(
       `the converter returned ${flaw.what} in the field "${flaw.field}", ` +
         "which must be a JSON value",

@@ -10,7 +10,7 @@
  */
 import { concatBytes } from "./bytes.ts";
 import { type BinaryFormat, HistoryError } from "./format.ts";
-import { type ReadOrWrite, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
 
 export const dbcop: BinaryFormat = {
   name: "dbcop",
@@ -32,7 +32,7 @@ export const dbcop: BinaryFormat = {
   reader: (emit) => {
     const pieces: Uint8Array[] = [];
     let length = 0;
-    const transactions = new Transactions(emit);
+    const transactions = new UntimedTransactions(emit);
     return {
       add: (bytes) => {
         pieces.push(bytes);
@@ -76,7 +76,7 @@ const MAX_TEXT = 1 << 16;
 /**
  * Parses the file, and throws a `HistoryError` if it is malformed or truncated.
  */
-function read(bytes: Uint8Array, transactions: Transactions): void {
+function read(bytes: Uint8Array, transactions: UntimedTransactions): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let at = HEADER;
   const need = (length: number) => {

@@ -15,7 +15,7 @@ import {
   throwTooLong,
 } from "./format.ts";
 import { parseValue } from "./json/json_text.ts";
-import { type ReadOrWrite, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
 
 export const dbcopJson: TextFormat = {
   name: "dbcop-json",
@@ -33,7 +33,7 @@ export const dbcopJson: TextFormat = {
   reader: (emit) => {
     const pieces: string[] = [];
     let length = 0;
-    const transactions = new Transactions(emit);
+    const transactions = new UntimedTransactions(emit);
     return {
       add: (text) => {
         pieces.push(text);
@@ -54,7 +54,7 @@ export const dbcopJson: TextFormat = {
 };
 
 /** Reads the sessions, and throws a `HistoryError` if they are malformed. */
-function read(value: unknown, transactions: Transactions): void {
+function read(value: unknown, transactions: UntimedTransactions): void {
   const sessions = isObject(value) ? value.data : value;
   for (const [session, entries] of listIn(sessions, '"data"').entries()) {
     for (

@@ -12,7 +12,7 @@ import { EdnEndError, EdnError, EdnReader } from "./edn.ts";
 import { EdnScanner } from "./edn_scanner.ts";
 import {
   type Emit,
-  type Fields,
+  type EventFields,
   HistoryError,
   MAX_LENGTH,
   quoted,
@@ -151,7 +151,7 @@ export class EdnEvents implements Reader {
     return this.#hasEvent(reader, countTo);
   }
 
-  #eventIn(event: unknown, begin: number): Fields {
+  #eventIn(event: unknown, begin: number): EventFields {
     if (isObject(event)) {
       if (!("final?" in event)) return event;
       const { "final?": isFinal, ...fields } = event;

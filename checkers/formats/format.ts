@@ -51,7 +51,7 @@ export class HistoryError extends Error {
 export class TruncationError extends HistoryError {}
 
 /** The unvalidated fields of an event, as they appear in the file. */
-export interface Fields {
+export interface EventFields {
   readonly process?: unknown;
   readonly type?: unknown;
   readonly f?: unknown;
@@ -62,7 +62,7 @@ export interface Fields {
 }
 
 /** A callback that receives an event and its line number. */
-export type Emit = (fields: Fields, line: number) => void;
+export type Emit = (fields: EventFields, line: number) => void;
 
 /**
  * An incremental parser that receives a file's text or bytes in chunks of any

@@ -12,7 +12,7 @@ import { LineReader } from "./line_reader.ts";
 import { EdnError, EdnLimitError, EdnReader } from "./edn.ts";
 import {
   type Emit,
-  type Fields,
+  type EventFields,
   HistoryError,
   quoted,
   type Reader,
@@ -155,7 +155,7 @@ function parseLogLine(
  * Parses the columns of an event, and throws a `HistoryError` if they are
  * malformed.
  */
-function parseColumns(text: string, line: number): Fields {
+function parseColumns(text: string, line: number): EventFields {
   const [, process, type, f, rest = "nil"] = COLUMNS.exec(text.trim()) ?? [];
   if (f === undefined) {
     throw new HistoryError(

@@ -4,7 +4,7 @@
  * @module
  */
 import { EventPacker } from "../util/packed_events.ts";
-import { type Emit, type Fields } from "./format.ts";
+import { type Emit, type EventFields } from "./format.ts";
 
 /**
  * The number of initial records that are not packed. If many more survived, V8
@@ -22,7 +22,7 @@ export function packingKafkaRecords(emit: Emit): Emit {
     emit(hasKafkaSteps(record) ? packer.pack(record) : record, line);
 }
 
-function hasKafkaSteps({ value }: Fields): boolean {
+function hasKafkaSteps({ value }: EventFields): boolean {
   if (!Array.isArray(value) || !Array.isArray(value[0])) return false;
   const name: unknown = value[0][0];
   return name === "send" || name === "poll";

@@ -10,7 +10,7 @@
 import { isOpType, NEMESIS } from "../history.ts";
 import { EdnEvents } from "./edn_history.ts";
 import { roleOfName } from "./field_names.ts";
-import { type Fields, type TextFormat } from "./format.ts";
+import { type EventFields, type TextFormat } from "./format.ts";
 
 export const kv: TextFormat = {
   name: "kv",
@@ -41,7 +41,7 @@ export const kv: TextFormat = {
  * Replaces a record's value with a `[key, value]` pair, which is how other
  * multi-key histories represent keys.
  */
-function withKey(record: Fields): Fields {
+function withKey(record: EventFields): EventFields {
   const { key, value, ...fields } = record;
   if (key === undefined || record.process === NEMESIS) return record;
   // A successful get that has no result field must not be treated as having

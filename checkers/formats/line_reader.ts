@@ -14,7 +14,7 @@ import {
 const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
 
 /** A faster way to read most lines. */
-export interface Shortcut {
+export interface LineShortcut {
   /** Sets the text whose lines are read next. */
   load(text: string): void;
   /**
@@ -38,7 +38,7 @@ export class LineReader implements Reader {
    */
   constructor(
     private readonly onLine: (text: string, line: number) => void,
-    private readonly shortcut?: Shortcut,
+    private readonly shortcut?: LineShortcut,
   ) {}
 
   add(text: string): void {

@@ -10,7 +10,7 @@ import { edn } from "./edn_history.ts";
 import {
   type BinaryFormat,
   type Emit,
-  type Fields,
+  type EventFields,
   type Format,
   type FormatInfo,
   HistoryError,
@@ -34,7 +34,7 @@ export { type FormatInfo } from "./format.ts";
 
 /** The records of a file, with their fields as they were written. */
 export interface Records {
-  readonly records: readonly Fields[];
+  readonly records: readonly EventFields[];
   /** The line on which each record starts. */
   readonly lines: readonly number[];
   /**
@@ -113,17 +113,17 @@ export type Chunks = AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>;
 
 /** A receiver of records and the lines on which they start. */
 export interface RecordSink {
-  add(record: Fields, line: number): void;
+  add(record: EventFields, line: number): void;
   /** Decides whether to keep the records that precede a partial last record. */
   acceptsTruncation?(error: TruncationError): boolean;
 }
 
 /** A sink that keeps the records as they are. */
 export class RecordList implements RecordSink {
-  readonly records: Fields[] = [];
+  readonly records: EventFields[] = [];
   readonly lines: number[] = [];
 
-  add(record: Fields, line: number): void {
+  add(record: EventFields, line: number): void {
     this.records.push(record);
     this.lines.push(line);
   }

@@ -18,7 +18,7 @@ import {
   type Reader,
   type TextFormat,
 } from "./format.ts";
-import { type ReadOrWrite, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
 
 export const transactionLines: TextFormat = {
   name: "transaction-lines",
@@ -38,11 +38,11 @@ const STEP =
   /^\s*([rw])\(\s*(-?\d+)\s*,\s*(-?\d+)\s*,\s*(\d+)\s*,\s*(-?\d+)\s*\)\s*[,;]?\s*$/;
 
 class TransactionLines implements Reader {
-  readonly #transactions: Transactions;
+  readonly #transactions: UntimedTransactions;
   readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
 
   constructor(emit: Emit) {
-    this.#transactions = new Transactions(emit);
+    this.#transactions = new UntimedTransactions(emit);
   }
 
   get notes(): readonly string[] {

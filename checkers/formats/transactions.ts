@@ -5,7 +5,7 @@
  * @module
  */
 import { type OpType } from "../history.ts";
-import { type Emit, type Fields, HistoryError } from "./format.ts";
+import { type Emit, type EventFields, HistoryError } from "./format.ts";
 
 /** A read or a write within a transaction. */
 export type ReadOrWrite = [f: "r" | "w", key: Key, value: Key | null];
@@ -25,7 +25,7 @@ const STEP = 1e6;
 /** The maximum size of a transaction that is spread over many lines. */
 const MAX_STEPS = 5_000_000;
 
-export class Transactions {
+export class UntimedTransactions {
   readonly #transactions: Transaction[] = [];
   readonly #byId = new Map<Key, Transaction>();
   #hasInitialReads = false;
@@ -104,7 +104,7 @@ export class Transactions {
       }
     }
     let index = 0;
-    const emit = (fields: Fields, line: number) => {
+    const emit = (fields: EventFields, line: number) => {
       this.emit({ ...fields, index, time: index * STEP }, line);
       index++;
     };

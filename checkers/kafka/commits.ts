@@ -29,7 +29,7 @@ import {
   isInteger,
 } from "@glomers/common";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
-import { assigns, type Call, type Logs, NONE } from "./logs.ts";
+import { assigns, type KafkaCall, type Logs, NONE } from "./logs.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { nameOf } from "../findings/words.ts";
@@ -40,7 +40,7 @@ import { inHistoryOrder } from "../findings/steps.ts";
 /** The highest offset of a key that some call committed. */
 interface Commit {
   readonly offset: Integer;
-  readonly call: Call;
+  readonly call: KafkaCall;
 }
 
 /**
@@ -71,7 +71,7 @@ export function findCommitAnomalies(
   // either acknowledged or reported.
   const acknowledgedAt = new Map<string, Commits>();
   const knownAt = new Map<string, Commits>();
-  const known = new Map<Call, Known>();
+  const known = new Map<KafkaCall, Known>();
   // The commits that were acknowledged before the first final operation.
   let settled: readonly Commit[] | undefined;
   for (const event of logs.events.view()) {
@@ -109,7 +109,7 @@ export function findCommitAnomalies(
     commits: Commits,
     key: number,
     offset: Integer,
-    call: Call,
+    call: KafkaCall,
   ): void {
     if (offset <= (commits[key]?.offset ?? -Infinity)) return;
     commits[key] = { offset, call };
@@ -119,14 +119,18 @@ export function findCommitAnomalies(
    * Yields the offsets that a call committed. A client commits everything that
    * it polls.
    */
-  function* committedBy(call: Call): Iterable<[key: number, offset: Integer]> {
+  function* committedBy(
+    call: KafkaCall,
+  ): Iterable<[key: number, offset: Integer]> {
     for (let r = call.firstRun; r < call.endRun; r++) {
       if (logs.runIsSend.at(r) || logs.runEnd.at(r) === -Infinity) continue;
       yield [logs.runKey.at(r), logs.runEnd.at(r)];
     }
   }
 
-  function* triedBy({ op }: Call): Iterable<[key: number, offset: Integer]> {
+  function* triedBy(
+    { op }: KafkaCall,
+  ): Iterable<[key: number, offset: Integer]> {
     const { commit } = op;
     if (typeof commit !== "object" || commit === null) return;
     for (const [name, offset] of Object.entries(commit)) {
@@ -159,7 +163,7 @@ export function findCommitAnomalies(
    * Returns the commit that a final assign must reflect, together with the
    * lowest offset that the assign may report.
    */
-  function dueOf(call: Call, key: number): [Commit, Integer] | undefined {
+  function dueOf(call: KafkaCall, key: number): [Commit, Integer] | undefined {
     if (!isFinal(call)) return undefined;
     const commit = checkConvergence || sharedCommits
       ? settled?.[key]
@@ -168,7 +172,7 @@ export function findCommitAnomalies(
     return [commit, checkConvergence ? commit.offset : lowest[key]];
   }
 
-  function checkCall(call: Call, before?: Known): void {
+  function checkCall(call: KafkaCall, before?: Known): void {
     const { op } = call;
     const { committed } = op;
     if (typeof committed !== "object" || committed === null) return;
@@ -293,7 +297,7 @@ function describeOffsets(
  * Checks whether a call belongs to the final phase, which begins once the nodes
  * have had time to recover from the faults.
  */
-export function isFinal({ invocation }: Call): boolean {
+export function isFinal({ invocation }: KafkaCall): boolean {
   return invocation.final === true;
 }
 

@@ -6,7 +6,7 @@
 
 import { capital, compare, counted } from "@glomers/common";
 import { Anomalies, Status } from "../findings/anomalies.ts";
-import { type Call, type Logs, NONE } from "./logs.ts";
+import { type KafkaCall, type Logs, NONE } from "./logs.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 
@@ -253,7 +253,7 @@ export function findMissing(
 }
 
 /** Checks whether a call includes a poll. */
-function polls({ invocation: { f, value } }: Call): boolean {
+function polls({ invocation: { f, value } }: KafkaCall): boolean {
   return f === "poll" || f === "txn" && Array.isArray(value) &&
       value.some((mop) => Array.isArray(mop) && mop[0] === "poll");
 }

@@ -22,7 +22,7 @@ import { capital } from "@glomers/common";
 import { displayValue, nameOf } from "../findings/words.ts";
 import { type History, who } from "../history.ts";
 import { findOffsetShift } from "./offset_shift.ts";
-import { type Call, type Logs, NONE } from "./logs.ts";
+import { type KafkaCall, type Logs, NONE } from "./logs.ts";
 import { callStep, pollStep, sendSteps } from "./steps.ts";
 import { inHistoryOrder } from "../findings/steps.ts";
 
@@ -32,8 +32,8 @@ const MAX_COMPARED = 3;
 /** Two entries that a client sent or polled one after the other. */
 export interface Succession {
   readonly isSend: boolean;
-  readonly earlier: { readonly call: Call; readonly entry: number };
-  readonly later: { readonly call: Call; readonly entry: number };
+  readonly earlier: { readonly call: KafkaCall; readonly entry: number };
+  readonly later: { readonly call: KafkaCall; readonly entry: number };
   /** Some of the entries between the two, if the client skipped any. */
   readonly skipped: readonly number[];
 }
@@ -101,7 +101,7 @@ export class Describer {
   }
 
   /** Describes a poll of a message whose send failed. */
-  abortedRead(reader: Call, message: number, entry: number): Description {
+  abortedRead(reader: KafkaCall, message: number, entry: number): Description {
     const { history, logs, recheck } = this;
     const writer = logs.calls[logs.writer[message]];
     const cause = failedWriteCause(history, writer.op, reader.op, recheck);
@@ -120,7 +120,7 @@ export class Describer {
   }
 
   /** Describes a poll of a message that no client sent. */
-  garbageRead(reader: Call, message: number, entry: number): Description {
+  garbageRead(reader: KafkaCall, message: number, entry: number): Description {
     const { logs } = this;
     const original = logs.writer.findIndex((writer, m) =>
       writer !== NONE && logs.keyOf.at(m) === logs.keyOf.at(message) &&
@@ -154,7 +154,7 @@ export class Describer {
   }
 
   /** Describes a transaction that polled its own message. */
-  precommittedRead(call: Call, message: number): Description {
+  precommittedRead(call: KafkaCall, message: number): Description {
     const value = this.#value(message);
     const key = this.#key(message);
     return {
@@ -253,7 +253,7 @@ export class Describer {
    * Describes a client's first poll of a key when that poll skipped the
    * messages that it should have returned first.
    */
-  lateStart(call: Call, skipped: number, first: number): Description {
+  lateStart(call: KafkaCall, skipped: number, first: number): Description {
     const { logs } = this;
     const message = logs.messageAt.at(skipped);
     return {
@@ -272,7 +272,7 @@ export class Describer {
    * Describes an entry that earlier polls returned, but that was missing from a
    * client's polls in the final phase of the run.
    */
-  missingAtNode(entry: number, emptyPolls: readonly Call[]): Description {
+  missingAtNode(entry: number, emptyPolls: readonly KafkaCall[]): Description {
     const { logs } = this;
     const message = logs.messageAt.at(entry);
     const key = this.#key(message);
@@ -315,13 +315,13 @@ export class Describer {
    * Returns the step for a poll of a message. `entry` is NONE if the poll
    * reported no offset.
    */
-  #poll(call: Call, message: number, entry: number): Step {
+  #poll(call: KafkaCall, message: number, entry: number): Step {
     if (entry !== NONE) return pollStep(this.logs, call, [entry]);
     const value = this.#value(message);
     return callStep(call, say`polled ${this.#key(message)} and got ${value}`);
   }
 
-  #polled({ op }: Call, message: number): Sentence {
+  #polled({ op }: KafkaCall, message: number): Sentence {
     const value = this.#value(message);
     return say`${capital(who(op))} polled ${value} from ${this.#key(message)}`;
   }

@@ -13,7 +13,7 @@ import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { isFinal } from "./commits.ts";
 import {
   assigns,
-  type Call,
+  type KafkaCall,
   type Logs,
   NONE,
   seeksToBeginning,
@@ -42,7 +42,7 @@ interface Reader {
   /** For each key, the offset at which the client's next poll starts. */
   readonly positions: Map<number, Integer>;
   /** The empty polls since the last poll that returned a message. */
-  empty: Call[];
+  empty: KafkaCall[];
 }
 
 export function findMissingAtNodes(
@@ -69,7 +69,7 @@ export function findMissingAtNodes(
   }
   for (const reader of readers.values()) checkReader(reader);
 
-  function assign({ op }: Call): void {
+  function assign({ op }: KafkaCall): void {
     const { process, value } = op;
     readers.delete(process);
     if (!seeksToBeginning(op) || !Array.isArray(value)) return;
@@ -81,7 +81,7 @@ export function findMissingAtNodes(
     });
   }
 
-  function poll(call: Call): void {
+  function poll(call: KafkaCall): void {
     const reader = readers.get(call.op.process);
     if (reader === undefined) return;
     let isEmpty = true;

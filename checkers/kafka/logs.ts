@@ -25,7 +25,7 @@ import { IdColumn, OffsetColumn } from "./columns.ts";
 export const NONE = -1;
 
 /** A client's request and its outcome. */
-export interface Call {
+export interface KafkaCall {
   readonly invocation: Op;
   /** The completion, or the invocation if there is none. */
   op: Op;
@@ -64,7 +64,7 @@ export const seeksToBeginning = (op: Op): boolean =>
  * Checks whether Kafka reassigned a partition during a call, in which case the
  * polled messages need not be contiguous.
  */
-export function wasRebalanced({ op }: Call, key: string): boolean {
+export function wasRebalanced({ op }: KafkaCall, key: string): boolean {
   const log = op["rebalance-log"];
   return Array.isArray(log) &&
     log.some((entry: unknown) =>
@@ -88,7 +88,7 @@ type Pair = readonly [offset: Integer | null, message: unknown];
  */
 export class Logs {
   /** The calls in order of invocation. */
-  readonly calls: Call[];
+  readonly calls: KafkaCall[];
   /**
    * The history's events in order, as `c` for the invocation of call `c` and
    * `~c` for its completion.
@@ -163,8 +163,10 @@ export class Logs {
 
   // ---- construction
 
-  #readCalls(history: History): Call[] {
-    const calls = new ReservedList<Call>(history.length / EVENTS_PER_OPERATION);
+  #readCalls(history: History): KafkaCall[] {
+    const calls = new ReservedList<KafkaCall>(
+      history.length / EVENTS_PER_OPERATION,
+    );
     const open = new Map<Op["process"], number>();
     for (const op of history) {
       const { process, type, f } = op;
@@ -197,7 +199,7 @@ export class Logs {
     return calls.toArray();
   }
 
-  #readRuns(c: number, call: Call): void {
+  #readRuns(c: number, call: KafkaCall): void {
     const { op } = call;
     const value = op.value ?? call.invocation.value;
     call.firstRun = this.runKey.length;
@@ -395,7 +397,7 @@ export class Logs {
   }
 
   /** Returns the call that sent or polled `messages[i]`. */
-  callAt(i: number): Call {
+  callAt(i: number): KafkaCall {
     const { runCall, runStart } = this;
     const run = countLeading(runCall.length, (r) => runStart.at(r + 1) <= i);
     return this.calls[runCall.at(run)];
@@ -405,7 +407,9 @@ export class Logs {
    * Returns the entries that a call polled, grouped by key, in the order in
    * which they were returned.
    */
-  polledBy({ firstRun, endRun }: Call): { key: number; entries: number[] }[] {
+  polledBy(
+    { firstRun, endRun }: KafkaCall,
+  ): { key: number; entries: number[] }[] {
     const polls = [];
     for (let r = firstRun; r < endRun; r++) {
       if (this.runIsSend.at(r)) continue;
@@ -420,7 +424,7 @@ export class Logs {
   }
 
   /** Finds the first call that polled an entry, in linear time. */
-  firstPollOf(entry: number): Call | undefined {
+  firstPollOf(entry: number): KafkaCall | undefined {
     return this.calls.find((call) =>
       this.polledBy(call).some(({ entries }) => entries.includes(entry))
     );
@@ -464,7 +468,7 @@ export class Logs {
    * Checks whether a call must have taken effect, either because it succeeded
    * or because it is indeterminate and one of its messages was polled.
    */
-  mustHaveHappened({ status, firstRun, endRun }: Call): boolean {
+  mustHaveHappened({ status, firstRun, endRun }: KafkaCall): boolean {
     if (status === Status.ok) return true;
     if (status === Status.fail) return false;
     for (let r = firstRun; r < endRun; r++) {

@@ -16,7 +16,7 @@ import {
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import {
   assigns,
-  type Call,
+  type KafkaCall,
   type Logs,
   NONE,
   seeksToBeginning,
@@ -69,7 +69,7 @@ export function findDisorder(
     return logs.reader[logs.messageAt.at(entry)] !== NONE;
   }
 
-  function follow(call: Call): void {
+  function follow(call: KafkaCall): void {
     const { op: { process }, status } = call;
     // An unsuccessful poll does not advance the client's position.
     const passing = status === Status.ok ? undefined : new Map();
@@ -104,7 +104,7 @@ export function findDisorder(
    * `i` is the index in `logs.messages` of the first message that the poll
    * returned.
    */
-  function begin(call: Call, key: number, i: number): void {
+  function begin(call: KafkaCall, key: number, i: number): void {
     const position = starts.get(call.op.process)?.get(key);
     const to = entryAt(i);
     if (position === undefined || to === NONE) return;

@@ -10,7 +10,7 @@ import { and, say, type Sentence } from "../findings/sentence.ts";
 import { capital, type Integer } from "@glomers/common";
 import { displayValue, nameOf } from "../findings/words.ts";
 import { who } from "../history.ts";
-import { assigns, type Call, type Logs, NONE } from "./logs.ts";
+import { assigns, type KafkaCall, type Logs, NONE } from "./logs.ts";
 
 /**
  * Returns the timeline step for a call, placed at the time at which the call
@@ -20,7 +20,7 @@ import { assigns, type Call, type Logs, NONE } from "./logs.ts";
  * this phrase and the call's outcome.
  */
 export function callStep(
-  { invocation: invoke, op }: Call,
+  { invocation: invoke, op }: KafkaCall,
   action: Sentence,
   facts: readonly Fact[] = [],
 ): Step {
@@ -51,7 +51,7 @@ export function sendSteps(logs: Logs, message: number): Step[] {
 /** Returns the step for a poll that returned some entries of one log. */
 export function pollStep(
   logs: Logs,
-  call: Call,
+  call: KafkaCall,
   entries: readonly number[],
 ): Step {
   const messages = entries.map((entry) => logs.messageAt.at(entry));
@@ -79,7 +79,11 @@ export function pollStep(
 }
 
 /** Returns the step for a commit, or for a query of the committed offset. */
-export function offsetStep(call: Call, key: string, offset: Integer): Step {
+export function offsetStep(
+  call: KafkaCall,
+  key: string,
+  offset: Integer,
+): Step {
   const result = offset === NONE ? "none" : `${offset}`;
   return callStep(
     call,

@@ -12,9 +12,9 @@ import { DEFAULT_LIMITS } from "./search/linearize.ts";
 import { type Call, type HistoryModel, type Model } from "./model.ts";
 import {
   decide,
-  type Decision,
   evidenceOf,
   type KeyDecision,
+  type PartDecision,
 } from "./parts.ts";
 import { type FindingGroup } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
@@ -135,7 +135,7 @@ function withDefaultOperation<State>(
  * @param keyCount the number of keys, or undefined if there is only one object
  */
 export function resultOf(
-  decisions: readonly Decision[],
+  decisions: readonly PartDecision[],
   byKey: readonly KeyDecision[],
   keyCount: number | undefined,
 ): CheckResult {
@@ -178,7 +178,7 @@ const MAX_REPORTED = 3;
 /** Counts the decisions with the given verdict, and describes the first few. */
 export function groupOf(
   type: string,
-  decisions: readonly (Decision | undefined)[],
+  decisions: readonly (PartDecision | undefined)[],
   verdict: Validity,
 ): FindingGroup {
   const matching = decisions.flatMap((decision) =>

@@ -10,7 +10,12 @@ import { type CheckResult } from "../result.ts";
 import { withoutType } from "../findings/types_differ.ts";
 import { failuresIn } from "./calls.ts";
 import { type HistoryModel } from "./model.ts";
-import { decide, type Decision, type Part, type Placeable } from "./parts.ts";
+import {
+  decide,
+  type Part,
+  type PartDecision,
+  type Placeable,
+} from "./parts.ts";
 import { type Limits } from "./search/search.ts";
 
 /** A verdict that rests on initial values inferred from the history. */
@@ -40,7 +45,7 @@ export interface Traces<Operation> {
  */
 export interface Decided<Operation> {
   readonly parts: readonly Part<Operation, string>[];
-  readonly decisions: readonly Decision[];
+  readonly decisions: readonly PartDecision[];
   /**
    * The plausible initial states of the first key for which an inferred state
    * replaced the model's default.
@@ -72,7 +77,7 @@ export function decideFromAnyStart<Operation>(
   original: readonly Part<Operation, string>[],
   isKeyed: boolean,
   limits: Limits,
-  fromInit: readonly Decision[] = decide(model, original, limits),
+  fromInit: readonly PartDecision[] = decide(model, original, limits),
 ): Decided<Operation> {
   const parts = [...original];
   const decisions = [...fromInit];
@@ -113,7 +118,7 @@ export function decideFromAnyStart<Operation>(
   return { parts, decisions, candidates: starts.get(changed) ?? [] };
 }
 
-function isViolation({ linearizable }: Decision): boolean {
+function isViolation({ linearizable }: PartDecision): boolean {
   return linearizable === false;
 }
 
@@ -122,7 +127,7 @@ function isViolation({ linearizable }: Decision): boolean {
  * undecided one, which is better than an invalid one. If the verdicts are
  * equal, the result that linearized more operations is better.
  */
-function isBetter(next: Decision, best: Decision): boolean {
+function isBetter(next: PartDecision, best: PartDecision): boolean {
   if (next.linearizable === best.linearizable) {
     return next.order.length > best.order.length;
   }

@@ -16,7 +16,7 @@ import {
   type KeyValueOperation,
   textOf,
 } from "./models/key_value.ts";
-import { decide, type Decision, type Part } from "./parts.ts";
+import { decide, type Part, type PartDecision } from "./parts.ts";
 import {
   decideFromAnyStart,
   type Inferred,
@@ -78,7 +78,7 @@ function report(
   history: History,
   model: typeof keyValue,
   parts: readonly Part<KeyValueOperation, string>[],
-  decisions: readonly Decision[],
+  decisions: readonly PartDecision[],
   isProbe = false,
 ): CheckResult {
   const isKeyed = looksKeyed(history);

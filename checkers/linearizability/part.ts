@@ -61,7 +61,7 @@ export function hasOperation<Operation>(
  * The content of a finding about one object, with extra paragraphs in
  * `details`.
  */
-export type Explanation =
+export type PartExplanation =
   & Description
   & Partial<Pick<Draft, "key" | "operations" | "details">>;
 

@@ -14,10 +14,10 @@ import { linearize, SHORT_SEARCH_CONFIGURATIONS } from "./search/linearize.ts";
 import { type HistoryModel, type Model, type Shortcut } from "./model.ts";
 import {
   describeState,
-  type Explanation,
   intervalsIn,
   modelOf,
   type Part,
+  type PartExplanation,
   type Placeable,
 } from "./part.ts";
 import { quickSearch } from "./search/quick_search.ts";
@@ -27,7 +27,7 @@ import { isOutOfTime } from "../util/deadline.ts";
 export { type Part, type Placeable } from "./part.ts";
 
 /** The result of the search for one object. */
-export interface Decision {
+export interface PartDecision {
   readonly linearizable: Validity;
   /** The longest valid sequence of operations that the search found. */
   readonly order: readonly Op[];
@@ -51,13 +51,13 @@ export interface Decision {
   /** Whether the search stopped before it reached that violation. */
   readonly isBeyondSearch?: boolean;
   /** Builds the finding. This may run further searches. */
-  readonly describe?: () => Explanation;
+  readonly describe?: () => PartExplanation;
 }
 
 /** The decision that is reported for a key. */
 export interface KeyDecision {
   readonly key: string | undefined;
-  readonly decision: Decision;
+  readonly decision: PartDecision;
 }
 
 /**
@@ -119,7 +119,7 @@ export function decide<State, Operation>(
   parts: readonly Part<Operation, State>[],
   limits: Limits,
   needsOrder = false,
-): Decision[] {
+): PartDecision[] {
   let left = limits.configurations;
   const models = parts.map((part) => modelOf(model, part));
   const shortcuts: (Shortcut | undefined)[] = [];
@@ -178,7 +178,7 @@ function refutedDecision<State, Operation>(
   found: Linearization,
   refutation: Shortcut,
   shortcut: Shortcut | undefined,
-): Decision {
+): PartDecision {
   const intervals = intervalsIn(part);
   const reached = found.stuck.reduce(
     (latest, id) => Math.max(latest, intervals[id].end ?? latest),
@@ -218,7 +218,7 @@ function decisionOf<State, Operation>(
   part: Part<Operation, State>,
   found: Linearization,
   shortcut: Shortcut | undefined,
-): Decision {
+): PartDecision {
   const indices = (ids: readonly number[]) =>
     ids.map((id) => part.calls[id].invoke);
   const isLinearizable = found.linearizable === true;
@@ -242,7 +242,7 @@ function decisionWithoutOrder<State, Operation>(
   model: Model<State, Operation>,
   part: Part<Operation, State>,
   shortcut: Shortcut,
-): Decision {
+): PartDecision {
   const { key, calls } = part;
   const { linearizable, why, stuck } = shortcut;
   const explanation = [

@@ -13,7 +13,7 @@ import {
   type RegisterOperation,
 } from "./models/register.ts";
 import { type Partition } from "./part.ts";
-import { decide, type Decision } from "./parts.ts";
+import { decide, type PartDecision } from "./parts.ts";
 import { inferFrom, report } from "./registers.ts";
 import {
   DEFAULT_LIMITS,
@@ -30,7 +30,7 @@ const SAMPLE_LIMITS = {
 
 export class RegisterStarts {
   /** The decisions for registers that start empty, once they are known. */
-  #fromNothing: readonly Decision[] | undefined;
+  #fromNothing: readonly PartDecision[] | undefined;
 
   constructor(private readonly partition: Partition<RegisterOperation>) {}
 
@@ -44,7 +44,7 @@ export class RegisterStarts {
     const { partition } = this;
     const { parts, isKeyed } = partition;
     const model = { ...casRegister, init: canonicalJson(initial) };
-    let known: readonly Decision[] | undefined;
+    let known: readonly PartDecision[] | undefined;
     const decisions = () => known ??= this.#decide(model);
     const result = (): CheckResult => {
       const suspects = parts.filter((_, i) =>
@@ -74,7 +74,7 @@ export class RegisterStarts {
     return inferFrom(this.partition, decisions, casRegister, DEFAULT_LIMITS);
   }
 
-  #decide(model: typeof casRegister): readonly Decision[] {
+  #decide(model: typeof casRegister): readonly PartDecision[] {
     const search = () => decide(model, this.partition.parts, DEFAULT_LIMITS);
     return model.init === NOTHING ? this.#fromNothing ??= search() : search();
   }
@@ -92,6 +92,6 @@ export class RegisterStarts {
   }
 }
 
-function isViolation({ linearizable }: Decision): boolean {
+function isViolation({ linearizable }: PartDecision): boolean {
   return linearizable === false;
 }

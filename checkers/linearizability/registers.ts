@@ -10,7 +10,7 @@ import { type CheckResult, combine, withStricterFindings } from "../result.ts";
 import { partitionOfEvents, valueOf } from "./calls.ts";
 import { groupOf, type LinearizabilityOptions, resultOf } from "./check.ts";
 import {
-  type Context,
+  type CheckedHistory,
   keyOf,
   withExplanations,
   withKey,
@@ -21,7 +21,12 @@ import {
   NOTHING,
   type RegisterOperation,
 } from "./models/register.ts";
-import { decide, type Decision, type Part, type Placeable } from "./parts.ts";
+import {
+  decide,
+  type Part,
+  type PartDecision,
+  type Placeable,
+} from "./parts.ts";
 import {
   type Decided,
   decideFromAnyStart,
@@ -30,7 +35,7 @@ import {
 } from "./initial_values.ts";
 import { type Limits } from "./search/search.ts";
 import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
-import { type Explanation, hasOperation, type Partition } from "./part.ts";
+import { hasOperation, type PartExplanation, type Partition } from "./part.ts";
 import { describeAction } from "../findings/operation_words.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
@@ -121,7 +126,7 @@ export function checkLinearizableRegisters(
  */
 export function inferFrom(
   { parts, isKeyed, failuresOf }: Partition<RegisterOperation>,
-  decisions: readonly Decision[],
+  decisions: readonly PartDecision[],
   model: typeof casRegister,
   limits: Limits,
 ): Inferred {
@@ -148,7 +153,7 @@ export function inferFrom(
  * would miss are reported separately.
  */
 export function report(
-  context: Context<string, RegisterOperation>,
+  context: CheckedHistory<string, RegisterOperation>,
   { parts, decisions: strict }: Omit<Decided<RegisterOperation>, "candidates">,
   limits: Limits,
 ): CheckResult {
@@ -256,8 +261,8 @@ function isIgnoredByKnossos(operation: RegisterOperation): boolean {
  */
 function findForgotten(
   part: Part<RegisterOperation, string>,
-  order: Decision["order"],
-): Decision | undefined {
+  order: PartDecision["order"],
+): PartDecision | undefined {
   const { key, init, calls } = part;
   const nothing = calls.filter(({ operation }) =>
     operation.f === "read" && operation.value === NOTHING
@@ -281,7 +286,7 @@ function findForgotten(
     `${complete?.index} and found nothing`;
   const witness = lastUpdateBefore(others, found) ?? since.by;
   const concurrent = others.filter((call) => isUpdateDuring(call, found));
-  const describe = (): Explanation => ({
+  const describe = (): PartExplanation => ({
     ...describeForgotten(
       keyOf(part, key !== undefined),
       witness,
@@ -306,7 +311,7 @@ function valueAfter({ operation }: Call): string {
 function nameEmptyRead(
   calls: readonly Call[],
   read: Call,
-): Pick<Explanation, "called"> {
+): Pick<PartExplanation, "called"> {
   const begin = read.invoke.index;
   const written = new Set(
     calls.filter(({ operation, invoke }) =>
@@ -365,7 +370,7 @@ function describeForgotten(
   witness: Call | undefined,
   read: Call,
   concurrent: readonly Call[],
-): Explanation {
+): PartExplanation {
   const calls = witness === undefined ? [read] : [witness, read];
   const earlier = witness === undefined
     ? say`although there was an initial value`

@@ -19,7 +19,7 @@ import { type Checker } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** A kind of operation that a checker skips. */
-export interface Gap {
+export interface UncheckedKind {
   /**
    * The reason that such an operation is skipped, phrased to follow "which" in
    * the error message.
@@ -35,7 +35,7 @@ export interface Gap {
  */
 export function withGaps<F extends Flags>(
   checker: Checker<F>,
-  ...gaps: readonly Gap[]
+  ...gaps: readonly UncheckedKind[]
 ): Checker<F> {
   return {
     ...checker,
@@ -77,7 +77,7 @@ function successes(history: History): Op[] {
   );
 }
 
-export const missingFences: Gap = {
+export const missingFences: UncheckedKind = {
   reason: 'acquired the lock without a numeric fence, such as {"fence":7}',
   find(history) {
     const isKeyed = looksKeyed(history);
@@ -89,7 +89,7 @@ export const missingFences: Gap = {
   },
 };
 
-export const readsWithoutParts: Gap = {
+export const readsWithoutParts: UncheckedKind = {
   reason: "did not return [key, parts]",
   find: (history) =>
     successes(history).filter(({ f, value }) =>
@@ -97,7 +97,7 @@ export const readsWithoutParts: Gap = {
     ),
 };
 
-export const unwrittenElements: Gap = {
+export const unwrittenElements: UncheckedKind = {
   reason: "returned an element that no operation in the history could have " +
     "written. If the element existed before the test, add a write of it to the start of the history",
   find: (history) =>
@@ -116,7 +116,7 @@ function stepsOf({ value }: Op): readonly (readonly unknown[])[] {
   return Array.isArray(value) ? value.filter(Array.isArray) : [];
 }
 
-export const mixedTransactions: Gap = {
+export const mixedTransactions: UncheckedKind = {
   reason:
     "is neither a single write nor a read-only transaction. The rw-register model " +
     "checks such transactions",
@@ -127,7 +127,7 @@ export const mixedTransactions: Gap = {
     }),
 };
 
-export const unwrittenValues: Gap = {
+export const unwrittenValues: UncheckedKind = {
   reason: "read a value that no operation in the history could have written",
   find(history) {
     const written = new Set<string>();
@@ -145,7 +145,7 @@ export const unwrittenValues: Gap = {
   },
 };
 
-export const operationsAfterSession: Gap = {
+export const operationsAfterSession: UncheckedKind = {
   reason:
     "comes after an indeterminate operation or an operation of another process " +
     "on the same register. This model checks only one session per register",

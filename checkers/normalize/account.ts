@@ -6,7 +6,7 @@
  * @module
  */
 import { isReportRole } from "../formats/field_names.ts";
-import { type Context } from "./operation.ts";
+import { type RuleContext } from "./operation.ts";
 import { possibleCommits } from "./rules/steps.ts";
 import { isBlank } from "./values.ts";
 import { accessesOf } from "../questions/accesses.ts";
@@ -26,7 +26,7 @@ export interface Account {
 }
 
 /** Returns the account after all rules have run, and notes the unknown fields. */
-export function accountFor(context: Context): Account {
+export function accountFor(context: RuleContext): Account {
   const { recording, decoder, operations, mapping, log } = context;
   const fields = new Map([...recording.fields, ...decoder.roles]);
   if (!context.isChecked) return { fields, readings: [] };
@@ -91,7 +91,7 @@ export function describeUnused(
     "how each field is read, and --map gives a field a role.";
 }
 
-function hasOnlySingleSteps(context: Context): boolean {
+function hasOnlySingleSteps(context: RuleContext): boolean {
   const { txn } = context.schema.operations;
   if (txn?.kind !== "transaction" || txn.reads[0] !== "r") return false;
   return possibleCommits(context).every(({ steps }) => steps.length <= 1) &&

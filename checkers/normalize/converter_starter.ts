@@ -4,13 +4,13 @@
  * @module
  */
 import { type Role } from "../formats/field_names.ts";
-import { type Fields, HistoryError } from "../formats/format.ts";
+import { type EventFields, HistoryError } from "../formats/format.ts";
 import { type Chunks, readRecords } from "../formats/read.ts";
 import { stringifyJson } from "@glomers/common";
 import { Assumptions } from "./assumptions.ts";
 import { Mapping } from "./mapping.ts";
 import { Decoder } from "./records/decoder.ts";
-import { fieldOf, type Parts } from "./records/parts.ts";
+import { fieldOf, type RecordParts } from "./records/parts.ts";
 
 /** The fields of a standard record, with the comments that explain them. */
 type Shape = readonly (readonly [role: Role, comment: string])[];
@@ -92,7 +92,7 @@ export async function converterStarter(
 /**
  * Returns the roles that the rules recognize in a record, which may be none.
  */
-function decoded(record: Fields): Parts {
+function decoded(record: EventFields): RecordParts {
   try {
     return new Decoder(new Mapping([]), new Assumptions(false)).decode(
       record,
@@ -105,7 +105,11 @@ function decoded(record: Fields): Parts {
 }
 
 /** Returns the field that has a role. */
-function pathOf(role: Role, parts: Parts, record: Fields): string | undefined {
+function pathOf(
+  role: Role,
+  parts: RecordParts,
+  record: EventFields,
+): string | undefined {
   if (role === "status") {
     return parts.signals?.find((signal) => signal.role === role)?.field;
   }
@@ -116,7 +120,7 @@ function pathOf(role: Role, parts: Parts, record: Fields): string | undefined {
 }
 
 /** Returns the expression that reads a field, such as `record.op?.key`. */
-function accessOf(path: string, record: Fields): string {
+function accessOf(path: string, record: EventFields): string {
   const names = Object.hasOwn(record, path) ? [path] : path.split(".");
   return names.reduce((object, name, depth) => {
     const isIdentifier = /^[a-z_$][\w$]*$/i.test(name);

@@ -6,7 +6,7 @@
  */
 import { SUM } from "../counters/counter_sums.ts";
 import { DELETES } from "../findings/deletes.ts";
-import { type Fields } from "../formats/format.ts";
+import { type EventFields } from "../formats/format.ts";
 import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
 import { canonicalJson } from "@glomers/common";
 import { OBSERVATIONS } from "../observations/observation.ts";
@@ -16,9 +16,9 @@ import { attachTable, NONE } from "../util/operation_table.ts";
 import { withFields } from "../util/packed_events.ts";
 import { ReservedList } from "../util/reserved_list.ts";
 import { VERSION_FIELD } from "../linearizability/register_versions.ts";
-import { type Operation } from "./operation.ts";
-import { type Recording } from "./records/interpret.ts";
-import { type Parts } from "./records/parts.ts";
+import { type RuleOperation } from "./operation.ts";
+import { type InterpretedHistory } from "./records/interpret.ts";
+import { type RecordParts } from "./records/parts.ts";
 import { isCompletion, operationOf } from "./records/recording.ts";
 import { isNothing, isRecord } from "./values.ts";
 
@@ -52,11 +52,11 @@ type Core = Pick<
  * rather than copied.
  */
 export function buildHistory(
-  { operations: recorded, timeline, style, hasRealTime }: Recording,
-  operations: readonly Operation[],
+  { operations: recorded, timeline, style, hasRealTime }: InterpretedHistory,
+  operations: readonly RuleOperation[],
   options: EventOptions,
 ): History {
-  const byPosition = new Array<Operation | undefined>(recorded.length);
+  const byPosition = new Array<RuleOperation | undefined>(recorded.length);
   for (const operation of operations) {
     byPosition[operation.position] = operation;
   }
@@ -141,14 +141,16 @@ export function buildHistory(
  */
 function withObservations(
   completion: Op,
-  { outcome, version, sum }: Operation,
+  { outcome, version, sum }: RuleOperation,
 ): Op {
   if (outcome !== "ok") return completion;
   if (version !== undefined) return { ...completion, [VERSION_FIELD]: version };
   return sum === undefined ? completion : { ...completion, [SUM]: sum };
 }
 
-function invokedValue({ schema, key, argument, recorded }: Operation): unknown {
+function invokedValue(
+  { schema, key, argument, recorded }: RuleOperation,
+): unknown {
   if (schema.kind !== "query" || Array.isArray(argument) && key === undefined) {
     return argument;
   }
@@ -156,7 +158,7 @@ function invokedValue({ schema, key, argument, recorded }: Operation): unknown {
   return key !== undefined || isWhole ? null : argument;
 }
 
-function completedValue(operation: Operation): unknown {
+function completedValue(operation: RuleOperation): unknown {
   const { schema, outcome, argument, result, recorded } = operation;
   switch (schema.kind) {
     case "query": {
@@ -192,22 +194,24 @@ function withKey(key: unknown, value: unknown, recorded: unknown): unknown {
 
 /** Returns a standard record as an event, without reading its value. */
 function placed(
-  record: Parts,
+  record: RecordParts,
   place: Pick<Op, "process" | "index" | "time">,
 ): Op {
   const isUnchanged = record.process === place.process &&
     record.index === place.index && record.time === place.time;
-  return (isUnchanged ? record : withFields(record as Fields, place)) as Op;
+  return (isUnchanged
+    ? record
+    : withFields(record as EventFields, place)) as Op;
 }
 
-function eventOf(parts: Parts, core: Core, keepsFields: boolean): Op {
+function eventOf(parts: RecordParts, core: Core, keepsFields: boolean): Op {
   const isStandard = parts.source === undefined;
   const isUnchanged = isStandard && parts.index === core.index &&
     parts.time === core.time && parts.type === core.type &&
     parts.process === core.process && parts.f === core.f &&
     parts.value === core.value && parts.error === core.error;
   if (isUnchanged) return parts as Op;
-  let others: Fields = parts as Fields;
+  let others: EventFields = parts as EventFields;
   if (!isStandard) {
     others = keepsFields
       ? { ...parts.source }

@@ -18,16 +18,20 @@ import {
 import { buildHistory } from "./events.ts";
 import { type Account, accountFor } from "./account.ts";
 import {
-  type Context,
   lineOf,
-  type Operation,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "./operation.ts";
 import { needsNoRules } from "./packed_operations.ts";
 import { Decoder } from "./records/decoder.ts";
-import { interpret, type Recording, withEntries } from "./records/interpret.ts";
+import {
+  interpret,
+  type InterpretedHistory,
+  withEntries,
+} from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf, unusedOf } from "./records/parts.ts";
-import { type Timeline } from "./records/recording.ts";
+import { type OrderedEvents } from "./records/recording.ts";
 import { absentReads } from "./rules/absent_reads.ts";
 import { attempts } from "./rules/attempts.ts";
 import { blankFields } from "./rules/blank_fields.ts";
@@ -126,7 +130,10 @@ const LATE_START = 1e10;
  *
  * @throws {HistoryError} if the history cannot be read without guessing
  */
-export function normalize(recording: Recording, target: Target): Normalized {
+export function normalize(
+  recording: InterpretedHistory,
+  target: Target,
+): Normalized {
   return withTestedAdvice(
     recording.file,
     () => applyRules(recording, target),
@@ -139,7 +146,7 @@ export function normalize(recording: Recording, target: Target): Normalized {
 }
 
 function applyRules(
-  recording: Recording,
+  recording: InterpretedHistory,
   { name, schema }: Target,
 ): Normalized {
   const { mapping, style, interpretation, file } = recording;
@@ -148,7 +155,7 @@ function applyRules(
   const exempt = isSchemaless
     ? new Uint8Array(0)
     : standardCommits(recording, schema) ?? exemptions(recording, schema);
-  const context: Context = {
+  const context: RuleContext = {
     modelName: name,
     schema: isSchemaless ? { operations: {}, keys: "inside" } : schema,
     style,
@@ -194,17 +201,20 @@ function applyRules(
 }
 
 /** Returns 1 for each operation that needs no rules, and 0 for the others. */
-function exemptions({ operations }: Recording, schema: Schema): Uint8Array {
+function exemptions(
+  { operations }: InterpretedHistory,
+  schema: Schema,
+): Uint8Array {
   return new Uint8Array(operations.length).map((_, position) =>
     Number(needsNoRules(operations[position], schema))
   );
 }
 
 function operationsOf(
-  { operations }: Recording,
+  { operations }: InterpretedHistory,
   exempt: Uint8Array,
-): Operation[] {
-  const result: Operation[] = [];
+): RuleOperation[] {
+  const result: RuleOperation[] = [];
   for (let position = 0; position < operations.length; position++) {
     const recorded = operations[position];
     const { process, f, request, response } = recorded;
@@ -235,7 +245,7 @@ function operationsOf(
  * otherwise.
  */
 export function originOf(
-  { times }: Timeline,
+  { times }: OrderedEvents,
   log: Assumptions,
 ): number {
   const [first] = times;

@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { type Fields, HistoryError } from "../formats/format.ts";
+import { type EventFields, HistoryError } from "../formats/format.ts";
 import { type Observation } from "../observations/observation.ts";
 import { type Assumptions } from "./assumptions.ts";
 import { asFlags, type Mapping, UnmappedError } from "./mapping.ts";
 import { isFailure, meaningOfWord } from "./outcome_words.ts";
 import { type Decoder } from "./records/decoder.ts";
-import { type Recording } from "./records/interpret.ts";
+import { type InterpretedHistory } from "./records/interpret.ts";
 import { type Signal } from "./records/parts.ts";
 import { type RecordedOperation, type Style } from "./records/recording.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
 
 type Outcome = "ok" | "fail" | "info";
 
-export interface Operation {
+export interface RuleOperation {
   readonly recorded: Readonly<RecordedOperation>;
   /** The position of `recorded` in the recording. */
   readonly position: number;
@@ -54,9 +54,9 @@ export interface Operation {
    * The fields that have no role, collected from the invocation, the completion
    * and the result.
    */
-  unused: Fields | undefined;
+  unused: EventFields | undefined;
   /** The fields without a role of each step, if the steps are records. */
-  stepFields?: Fields[];
+  stepFields?: EventFields[];
   outcome: Outcome;
   error: unknown;
   /** The version of the value, if a successful operation reported one. */
@@ -66,7 +66,7 @@ export interface Operation {
 }
 
 /** The state that the rules share. */
-export interface Context {
+export interface RuleContext {
   readonly modelName: string;
   readonly schema: Schema;
   readonly style: Style;
@@ -81,8 +81,8 @@ export interface Context {
   /**
    * The client operations. A rule may remove operations that have no effect.
    */
-  operations: Operation[];
-  readonly recording: Recording;
+  operations: RuleOperation[];
+  readonly recording: InterpretedHistory;
   /** For each recorded operation, 1 if it skips the rules. */
   readonly exempt: Uint8Array;
   /**
@@ -101,7 +101,7 @@ export interface Context {
  */
 export type Assume = (
   text: string,
-  operation?: Operation,
+  operation?: RuleOperation,
   offersEntry?: boolean,
 ) => void;
 
@@ -115,14 +115,14 @@ export interface Rule {
    *
    * @throws {HistoryError} if the history cannot be read without guessing
    */
-  apply(context: Context, assume: Assume): void;
+  apply(context: RuleContext, assume: Assume): void;
 }
 
 /**
  * Returns the line of an operation's completion, or of its invocation if it
  * never completed.
  */
-export function lineOf({ recorded }: Operation): number {
+export function lineOf({ recorded }: RuleOperation): number {
   return recorded.responseLine;
 }
 
@@ -130,7 +130,10 @@ export function lineOf({ recorded }: Operation): number {
  * Returns an error that describes a problem with an operation and includes its
  * line number.
  */
-export function refusal(operation: Operation, problem: string): HistoryError {
+export function refusal(
+  operation: RuleOperation,
+  problem: string,
+): HistoryError {
   const { unused = {}, outcome } = operation;
   // An operation may lack its result because an unknown field says it failed.
   const field = Object.keys(unused).find((name) =>
@@ -149,7 +152,10 @@ export function refusal(operation: Operation, problem: string): HistoryError {
 }
 
 /** Adds fields that have no role to an operation's `unused` fields. */
-export function addUnused(operation: Operation, fields?: Fields): void {
+export function addUnused(
+  operation: RuleOperation,
+  fields?: EventFields,
+): void {
   if (fields === undefined) return;
   operation.unused = { ...operation.unused, ...fields };
 }

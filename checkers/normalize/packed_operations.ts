@@ -7,7 +7,7 @@
  */
 import { NEMESIS } from "../history.ts";
 import { isPackedListOfLists } from "../util/packed_events.ts";
-import { type Parts } from "./records/parts.ts";
+import { type RecordParts } from "./records/parts.ts";
 import { type RecordedOperation } from "./records/recording.ts";
 import { type Schema } from "./schema.ts";
 
@@ -31,7 +31,7 @@ export function needsNoRules(
 }
 
 /** The decoder returns a packed record only if all its fields are standard. */
-function isPlain(record: Parts, f: string): boolean {
+function isPlain(record: RecordParts, f: string): boolean {
   return isPackedListOfLists(record) && record.f === f &&
     record.error === undefined;
 }

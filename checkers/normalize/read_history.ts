@@ -9,7 +9,7 @@ import { readRecords } from "../formats/read.ts";
 import { type History } from "../history.ts";
 import { entriesOf, type MapEntries } from "./mapping.ts";
 import { normalize, type Normalized } from "./normalize.ts";
-import { interpret, type Recording } from "./records/interpret.ts";
+import { interpret, type InterpretedHistory } from "./records/interpret.ts";
 
 /** A history that was read from a file. */
 export interface ReadHistory {
@@ -66,7 +66,10 @@ const ORIGIN = Symbol("origin");
  * so it is neither copied nor compared.
  */
 interface TracedHistory extends History {
-  readonly [ORIGIN]?: { readonly recording: Recording; readonly copy: History };
+  readonly [ORIGIN]?: {
+    readonly recording: InterpretedHistory;
+    readonly copy: History;
+  };
 }
 
 /**
@@ -116,7 +119,7 @@ export async function readHistory(
 /**
  * Returns the events of a recording, without applying any model-specific rules.
  */
-export function eventsOf(recording: Recording): Normalized {
+export function eventsOf(recording: InterpretedHistory): Normalized {
   return normalize(recording, { name: "the history", schema: "reader" });
 }
 
@@ -125,7 +128,9 @@ export function eventsOf(recording: Recording): Normalized {
  * caller has since changed the history. Unlike the events, the recording shows
  * which values were missing from the file and were filled in.
  */
-export function recordingBehind(history: TracedHistory): Recording | undefined {
+export function recordingBehind(
+  history: TracedHistory,
+): InterpretedHistory | undefined {
   const { recording, copy } = history[ORIGIN] ?? {};
   const isUnchanged = copy?.length === history.length &&
     copy.every((event, position) => event === history[position]);

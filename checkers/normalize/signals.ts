@@ -29,7 +29,7 @@ import { isNothing, isZeroValue } from "./values.ts";
  * - `message`: any other error in free text.
  * - `unknown`: a word that is not in the list.
  */
-export type Reading =
+export type SignalReading =
   | WordMeaning
   | "unsuccessful"
   | "not-found"
@@ -38,8 +38,8 @@ export type Reading =
   | "unknown";
 
 /** A signal and its interpretation. */
-export interface Evidence extends Signal {
-  readonly reading: Reading;
+export interface SignalEvidence extends Signal {
+  readonly reading: SignalReading;
   /** Whether the user chose the interpretation with `--map`. */
   readonly isMapped: boolean;
 }
@@ -78,7 +78,7 @@ export function evidenceOf(
   signal: Signal,
   f: string,
   mapping: Mapping,
-): Evidence | undefined {
+): SignalEvidence | undefined {
   const { field, role, value } = signal;
   let mapped = mappedMeaning(signal, f, mapping);
   const standard = mapped ?? read(signal);
@@ -90,7 +90,7 @@ export function evidenceOf(
   return { field, role, value, reading: mapped ?? standard, isMapped };
 }
 
-function read({ field, role, value }: Signal): Reading | undefined {
+function read({ field, role, value }: Signal): SignalReading | undefined {
   if (role === "success") return value ? "ok" : "unsuccessful";
   if (role === "found") return value ? undefined : "not-found";
   if (role === "flag") {

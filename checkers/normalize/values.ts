@@ -4,7 +4,7 @@
  * @module
  */
 import { isObject } from "@glomers/maelstrom/basics";
-import { type Fields } from "../formats/format.ts";
+import { type EventFields } from "../formats/format.ts";
 import { floatText } from "@glomers/common";
 
 export function isNothing(value: unknown): value is null | undefined {
@@ -20,7 +20,7 @@ export function isBlank(value: unknown): boolean {
  * Checks whether a value is an object with fields. The objects that represent
  * floats such as 2.0 are excluded.
  */
-export function isRecord(value: unknown): value is Fields {
+export function isRecord(value: unknown): value is EventFields {
   return isObject(value) && floatText(value) === undefined;
 }
 

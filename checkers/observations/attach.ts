@@ -4,22 +4,22 @@
  * @module
  */
 import {
-  type Context,
   lineOf,
-  type Operation,
+  type RuleContext,
+  type RuleOperation,
 } from "../normalize/operation.ts";
 import { setRefused } from "../normalize/rules/outcomes.ts";
 import { isRecord } from "../normalize/values.ts";
-import { Observer, reportUnchecked } from "./meaning.ts";
+import { reportUnchecked, WriteObserver } from "./meaning.ts";
 import { type Cells, cellsIn, isEmpty, type Report } from "./reports.ts";
 import { singleReports } from "./single_writes.ts";
 import { countsRows, takeStepReports } from "./step_writes.ts";
 
-export function attachObservations(context: Context): void {
+export function attachObservations(context: RuleContext): void {
   if (!context.schema.observes) return discloseUnchecked(context);
   const reports = takeReports(context);
   const all = [...reports.values()].flat();
-  const observer = new Observer(all, context);
+  const observer = new WriteObserver(all, context);
   for (const [operation, own] of reports) {
     // An UPDATE follows the INSERT of its row even if neither reports anything.
     const observations = own.map((report) => observer.observe(report))
@@ -30,9 +30,11 @@ export function attachObservations(context: Context): void {
 }
 
 /** Returns the reports, and removes the effects of the writes that were refused. */
-function takeReports(context: Context): Map<Operation, readonly Report[]> {
+function takeReports(
+  context: RuleContext,
+): Map<RuleOperation, readonly Report[]> {
   const { operations, mapping } = context;
-  const reports = new Map<Operation, readonly Report[]>();
+  const reports = new Map<RuleOperation, readonly Report[]>();
   for (const [operation, report] of singleReports(operations, mapping)) {
     const { key, schema: { asStep } } = operation;
     if (holdsResult(report.cells, operation)) operation.result = undefined;
@@ -56,7 +58,7 @@ function takeReports(context: Context): Map<Operation, readonly Report[]> {
 }
 
 /** Keeps a refused write, because failed transactions observe nothing. */
-function setEmptyTransaction(operation: Operation): void {
+function setEmptyTransaction(operation: RuleOperation): void {
   operation.f = "txn";
   operation.schema = { kind: "opaque" };
   operation.outcome = "ok";
@@ -66,7 +68,10 @@ function setEmptyTransaction(operation: Operation): void {
 }
 
 /** Checks whether the result is one of the cells, or a reply that contains one. */
-function holdsResult(cells: Cells, { recorded, result }: Operation): boolean {
+function holdsResult(
+  cells: Cells,
+  { recorded, result }: RuleOperation,
+): boolean {
   if (Object.values(cells).some(({ isImplied }) => isImplied)) return true;
   const output = recorded.response?.names?.output;
   return Object.values(cells).some(({ field }) =>
@@ -77,7 +82,7 @@ function holdsResult(cells: Cells, { recorded, result }: Operation): boolean {
 /** Records the roles of the cells. */
 function markUsed(
   all: readonly Cells[],
-  { decoder }: Context,
+  { decoder }: RuleContext,
 ): void {
   const used = new Map<string, string>();
   for (const cells of all) {
@@ -93,7 +98,7 @@ function markUsed(
 }
 
 /** Notifies the user of the evidence that the model cannot check. */
-function discloseUnchecked(context: Context): void {
+function discloseUnchecked(context: RuleContext): void {
   const { operations, mapping, log, modelName } = context;
   const statements = operations.flatMap(({ recorded }) =>
     recorded.reports ?? []

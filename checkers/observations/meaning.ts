@@ -8,17 +8,17 @@ import { fold } from "../formats/field_names.ts";
 import { show } from "../formats/format.ts";
 import { statedMeaning } from "../normalize/database_meanings.ts";
 import { type Meaning } from "../normalize/mapping.ts";
-import { type Context } from "../normalize/operation.ts";
+import { type RuleContext } from "../normalize/operation.ts";
 import {
   IMPOSSIBLE_WRITE,
   type Observation,
   type Seen,
 } from "./observation.ts";
 import {
-  type Cell,
   countIn,
   isEmpty,
   type Report,
+  type ReportedField,
   requiresAbsence,
 } from "./reports.ts";
 
@@ -26,13 +26,16 @@ import {
 const NEEDS_KEY = /^(update|d|del|delete|remove)$/;
 
 /** Derives the observations of the writes in one history. */
-export class Observer {
+export class WriteObserver {
   /** An example of a previous value for each function that returns any. */
-  readonly #examples = new Map<string, Cell>();
+  readonly #examples = new Map<string, ReportedField>();
   /** The functions that record an absent key instead of omitting the field. */
   readonly #recordsAbsence = new Set<string>();
 
-  constructor(reports: readonly Report[], private readonly context: Context) {
+  constructor(
+    reports: readonly Report[],
+    private readonly context: RuleContext,
+  ) {
     for (const { f, cells: { previous } } of reports) {
       if (previous === undefined) continue;
       if (isEmpty(previous)) this.#recordsAbsence.add(f);
@@ -138,9 +141,9 @@ export class Observer {
 
 /** Keeps a history from passing while a mapped field goes unchecked. */
 export function reportUnchecked(
-  { field, value }: Cell,
+  { field, value }: ReportedField,
   line: number,
-  { log }: Context,
+  { log }: RuleContext,
 ): void {
   log.unchecked(
     `"${field}" is ${

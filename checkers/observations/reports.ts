@@ -11,11 +11,11 @@ import {
   type ReportRole,
   reportRoleOfName,
 } from "../formats/field_names.ts";
-import { type Fields } from "../formats/format.ts";
+import { type EventFields } from "../formats/format.ts";
 import { type Mapping } from "../normalize/mapping.ts";
 
 /** A field of one write. */
-export interface Cell {
+export interface ReportedField {
   readonly field: string;
   readonly value: unknown;
   /** Whether the user or the write's function gave the field its role. */
@@ -23,10 +23,10 @@ export interface Cell {
   /** Whether the function implies the cell, as SETNX implies its condition. */
   readonly isImplied?: boolean;
   /** The count of rows matched that accompanies a count of rows changed. */
-  readonly matched?: Cell;
+  readonly matched?: ReportedField;
 }
 
-export type Cells = { [Role in ReportRole]?: Cell };
+export type Cells = { [Role in ReportRole]?: ReportedField };
 
 /** A write as the file records it. */
 export interface Report {
@@ -42,9 +42,12 @@ export interface Report {
   readonly place?: { readonly key: unknown; readonly step: number };
 }
 
-export function cellsIn(fields: Fields | undefined, mapping: Mapping): Cells {
+export function cellsIn(
+  fields: EventFields | undefined,
+  mapping: Mapping,
+): Cells {
   const cells: Cells = {};
-  let matched: Cell | undefined;
+  let matched: ReportedField | undefined;
   for (const field in fields) {
     const mapped = mapping.hasFields ? mapping.roleOf(field) : undefined;
     const role = mapped ?? reportRoleOfName(field);
@@ -60,7 +63,7 @@ export function cellsIn(fields: Fields | undefined, mapping: Mapping): Cells {
 }
 
 /** Prefers the user's choice, and then a count of 0, which rules out a change. */
-function rankOf(cell: Cell): number {
+function rankOf(cell: ReportedField): number {
   if (cell.isMapped) return 3;
   if (countIn(cell) === 0) return 2;
   return isEmpty(cell) ? 0 : 1;
@@ -71,12 +74,12 @@ export function returnsPrevious(f: string): boolean {
   return /^get[_ -]?set$/i.test(f);
 }
 
-export function isEmpty({ value }: Cell): boolean {
+export function isEmpty({ value }: ReportedField): boolean {
   return value === null || value === "";
 }
 
 /** Returns the number of rows. Drivers report an unknown number as -1. */
-export function countIn(cell: Cell | undefined): number | undefined {
+export function countIn(cell: ReportedField | undefined): number | undefined {
   if (typeof cell?.value === "boolean") return Number(cell.value);
   const match = /^(?:(?:UPDATE|DELETE|INSERT 0) )?(\d+)$/.exec(
     `${cell?.value}`,
@@ -113,7 +116,9 @@ export function statesAbsence(value: unknown): boolean {
  * Checks whether a cell makes its write require a missing key. Returns
  * undefined for an unknown word, such as Redis's opposite condition `XX`.
  */
-export function requiresAbsence(cell: Cell | undefined): boolean | undefined {
+export function requiresAbsence(
+  cell: ReportedField | undefined,
+): boolean | undefined {
   const text = `${cell?.value ?? ""}`;
   if (CONDITION.test(fold(text)) || statesAbsence(text)) return true;
   return NO_CONDITION.test(fold(text)) ? false : undefined;

@@ -8,32 +8,32 @@
 import { sameJson } from "@glomers/common";
 import { fold } from "../formats/field_names.ts";
 import { type Mapping } from "../normalize/mapping.ts";
-import { lineOf, type Operation, refusal } from "../normalize/operation.ts";
+import { lineOf, refusal, type RuleOperation } from "../normalize/operation.ts";
 import { codeOf, meaningOfWord } from "../normalize/outcome_words.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 import { isNothing } from "../normalize/values.ts";
 import {
-  type Cell,
   type Cells,
   cellsIn,
   countIn,
   isEmpty,
   mayBeUnset,
   type Report,
+  type ReportedField,
   requiresAbsence,
   returnsPrevious,
 } from "./reports.ts";
 
 /** Returns the reports of the writes that may reveal the state of their keys. */
 export function singleReports(
-  operations: readonly Operation[],
+  operations: readonly RuleOperation[],
   mapping: Mapping,
-): Map<Operation, Report> {
+): Map<RuleOperation, Report> {
   const writes = operations.filter(({ schema: { kind } }) =>
     kind === "update" || kind === "deletion"
   );
-  const reports = new Map<Operation, Report>();
-  const mayReport = (write: Operation): boolean =>
+  const reports = new Map<RuleOperation, Report>();
+  const mayReport = (write: RuleOperation): boolean =>
     write.schema.asStep !== undefined ||
     Object.keys(cellsOf(write, mapping)).length > 0;
   if (!writes.some(mayReport)) return reports;
@@ -80,22 +80,22 @@ export function singleReports(
   return reports;
 }
 
-function isAcknowledged({ outcome, result, signals }: Operation): boolean {
+function isAcknowledged({ outcome, result, signals }: RuleOperation): boolean {
   return outcome === "ok" &&
     (result === true || signals.some(({ role }) => role === "result"));
 }
 
 /** Returns the result of a write, unless it merely repeats the argument. */
-function replyOf({ argument, result, resultFrom }: Operation): unknown {
+function replyOf({ argument, result, resultFrom }: RuleOperation): unknown {
   return resultFrom === "value" && sameJson(result, argument)
     ? undefined
     : result;
 }
 
 /** Adds the condition of Redis's SETNX, or the previous value of its GETSET. */
-function addImpliedCells(cells: Cells, operation: Operation): void {
+function addImpliedCells(cells: Cells, operation: RuleOperation): void {
   const { f, request, response } = operation.recorded;
-  const implied = (value: unknown): Cell => ({
+  const implied = (value: unknown): ReportedField => ({
     field: f,
     value,
     isMapped: true,
@@ -110,7 +110,7 @@ function addImpliedCells(cells: Cells, operation: Operation): void {
 }
 
 /** Rejects a completed SETNX that does not say whether it set its key. */
-function requireDecision(operation: Operation): void {
+function requireDecision(operation: RuleOperation): void {
   const { outcome, signals, recorded: { f, response } } = operation;
   const reply = replyOf(operation);
   const isDecided = isNothing(reply)
@@ -123,7 +123,7 @@ function requireDecision(operation: Operation): void {
   );
 }
 
-function cellsOf(operation: Operation, mapping: Mapping): Cells {
+function cellsOf(operation: RuleOperation, mapping: Mapping): Cells {
   const { unused, result, outcome, schema, recorded: { response } } = operation;
   const output = mapping.hasFields ? response?.names?.output : undefined;
   const cells = cellsIn(
@@ -148,7 +148,7 @@ function cellsOf(operation: Operation, mapping: Mapping): Cells {
  * @param expectsResult whether other writes return a result such as `OK`
  */
 function foundKey(
-  operation: Operation,
+  operation: RuleOperation,
   { previous, "if-absent": condition }: Cells,
   expectsResult: boolean,
   mapping: Mapping,

@@ -5,9 +5,9 @@
  */
 import { fold } from "../formats/field_names.ts";
 import {
-  type Context,
   lineOf,
-  type Operation,
+  type RuleContext,
+  type RuleOperation,
 } from "../normalize/operation.ts";
 import { type Transaction } from "../normalize/schema.ts";
 import { isRecord } from "../normalize/values.ts";
@@ -20,7 +20,7 @@ import {
 } from "./reports.ts";
 
 /** Checks whether some step reports a positive count of rows. */
-export function countsRows({ operations, mapping }: Context): boolean {
+export function countsRows({ operations, mapping }: RuleContext): boolean {
   return operations.some(({ schema, result }) =>
     schema.kind === "transaction" && Array.isArray(result) &&
     result.some((step) =>
@@ -35,9 +35,9 @@ export function countsRows({ operations, mapping }: Context): boolean {
  * @param isCounted the result of {@linkcode countsRows}
  */
 export function takeStepReports(
-  operation: Operation,
+  operation: RuleOperation,
   { steps: names }: Transaction,
-  { decoder, mapping }: Context,
+  { decoder, mapping }: RuleContext,
   isCounted: boolean,
 ): Report[] {
   const { argument, result, outcome } = operation;

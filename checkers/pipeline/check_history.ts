@@ -16,7 +16,10 @@ import {
   type ReadHistory,
   recordingBehind,
 } from "../normalize/read_history.ts";
-import { interpret, type Recording } from "../normalize/records/interpret.ts";
+import {
+  interpret,
+  type InterpretedHistory,
+} from "../normalize/records/interpret.ts";
 import { type CheckResult } from "../result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
@@ -167,7 +170,7 @@ export function inspect(
 function recordingOf(
   input: History | ReadHistory,
   { map, strict = false }: Pick<CheckOptions, "map" | "strict">,
-): Recording {
+): InterpretedHistory {
   const read = "history" in input ? input : undefined;
   const events = read?.history ?? input as History;
   const entries = entriesOf(map);

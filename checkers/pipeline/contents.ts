@@ -20,7 +20,7 @@ import { eventsOf } from "../normalize/read_history.ts";
 import {
   interpret,
   type Interpretation,
-  type Recording,
+  type InterpretedHistory,
 } from "../normalize/records/interpret.ts";
 import { readStandard } from "../normalize/standard/read_standard.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
@@ -69,7 +69,7 @@ export interface Contents {
    * The input of the general rules. For a standard history, it is computed on
    * first use, which may throw a `HistoryError`.
    */
-  readonly recording: Recording;
+  readonly recording: InterpretedHistory;
 }
 
 /**
@@ -112,8 +112,8 @@ export function contentsOf(
   parsed: Parsed,
   { map, strict, isVerbatim }: Interpretation,
 ): Contents {
-  let recording: Recording | undefined;
-  const recordingOf = (): Recording =>
+  let recording: InterpretedHistory | undefined;
+  const recordingOf = (): InterpretedHistory =>
     recording ??= interpret(parsed.records(), { map, strict, isVerbatim });
   const { standard } = parsed;
   return standard === undefined

@@ -5,20 +5,20 @@
  */
 import { fold } from "../formats/field_names.ts";
 import { NEMESIS } from "../history.ts";
-import { type Recording } from "../normalize/records/interpret.ts";
+import { type InterpretedHistory } from "../normalize/records/interpret.ts";
 import { namesOf } from "../normalize/rules/function_names.ts";
 import { checkers } from "../models/by_name.ts";
 import { type Checker } from "../models/definition.ts";
 
 /** Lists the functions that the clients of a history called. */
-export const functionsOf = ({ operations }: Recording): string[] => [
+export const functionsOf = ({ operations }: InterpretedHistory): string[] => [
   ...new Set(
     operations.flatMap(({ process, f }) => process === NEMESIS ? [] : [f]),
   ),
 ];
 
 /** Returns the models that have every function of a history. */
-export function modelsWithFunctions(recording: Recording): Checker[] {
+export function modelsWithFunctions(recording: InterpretedHistory): Checker[] {
   const functions = functionsOf(recording);
   return checkers.filter(({ schema }) => {
     if (typeof schema === "string") return false;

@@ -6,7 +6,7 @@
  */
 import { HistoryError } from "../formats/format.ts";
 import { asFlags } from "../normalize/mapping.ts";
-import { type Recording } from "../normalize/records/interpret.ts";
+import { type InterpretedHistory } from "../normalize/records/interpret.ts";
 import { type Contents, historyOf } from "./contents.ts";
 import { type Checker } from "../models/definition.ts";
 import { functionsOf, modelsWithFunctions } from "./functions.ts";
@@ -36,7 +36,7 @@ export function inferModel(contents: Contents): string | undefined {
  * Returns the model that has a history's functions, unless another one also has
  * them and accepts the shapes of their values.
  */
-function onlyFittingModel(recording: Recording): Checker | undefined {
+function onlyFittingModel(recording: InterpretedHistory): Checker | undefined {
   const candidates = modelsWithFunctions(recording);
   const fitting = candidates.length === 1
     ? candidates
@@ -45,7 +45,7 @@ function onlyFittingModel(recording: Recording): Checker | undefined {
 }
 
 /** A refusal that a `--map` entry could resolve does not rule out a model. */
-function accepts(checker: Checker, recording: Recording): boolean {
+function accepts(checker: Checker, recording: InterpretedHistory): boolean {
   try {
     normalizeFor(recording, checker);
     return true;

@@ -6,7 +6,7 @@
 import { type Op, pairs } from "../history.ts";
 import { type Assumption } from "../normalize/assumptions.ts";
 import { type Normalized } from "../normalize/normalize.ts";
-import { type Recording } from "../normalize/records/interpret.ts";
+import { type InterpretedHistory } from "../normalize/records/interpret.ts";
 
 /** The number of operations that an inspection shows. */
 const SAMPLE_SIZE = 5;
@@ -43,7 +43,7 @@ export interface Inspection {
 }
 
 export function inspectionOf(
-  { file, style }: Recording,
+  { file, style }: InterpretedHistory,
   { history, fields, assumptions, notes }: Normalized,
 ): Inspection {
   const operations = pairs(history);

@@ -19,7 +19,7 @@ import { asFlags } from "../normalize/mapping.ts";
 import { normalize, type Normalized } from "../normalize/normalize.ts";
 import {
   interpret,
-  type Recording,
+  type InterpretedHistory,
   withEntries,
 } from "../normalize/records/interpret.ts";
 import { type CheckResult, combine } from "../result.ts";
@@ -81,7 +81,7 @@ export interface Prepared<Events = History | CompactHistory> {
   readonly truncated?: readonly string[];
   /** The data for reading the file again, if it is ambiguous. */
   readonly ambiguous?: {
-    readonly recording: Recording;
+    readonly recording: InterpretedHistory;
     readonly ambiguities: readonly Ambiguity[];
   };
   /** The readings that fit unknown fields, if there are any. */
@@ -95,7 +95,7 @@ export interface Prepared<Events = History | CompactHistory> {
  */
 export function openReadings(
   readings: readonly FieldReading[],
-  source: { readonly recording: Recording },
+  source: { readonly recording: InterpretedHistory },
   checker: Checker,
   requested: Requested,
 ): Prepared["open"] {
@@ -128,7 +128,7 @@ function withInitial(options: ModelOptions, isStrict: boolean): ModelOptions {
  * @throws {HistoryError} if the history cannot be checked against the model
  */
 export function prepare(
-  recording: Recording,
+  recording: InterpretedHistory,
   checker: Checker,
   requested: Requested,
 ): Prepared<History> {
@@ -241,7 +241,7 @@ function checkEvents(
  * does not support. The error then names the models that do support it.
  */
 export function normalizeFor(
-  recording: Recording,
+  recording: InterpretedHistory,
   checker: Checker,
 ): Normalized {
   try {
@@ -261,7 +261,10 @@ export function normalizeFor(
   }
 }
 
-function requireFunctions(recording: Recording, checker: Checker): void {
+function requireFunctions(
+  recording: InterpretedHistory,
+  checker: Checker,
+): void {
   const { name, functions } = checker;
   const unknown = functions &&
     recording.operations.find(({ process, f }) =>
@@ -314,7 +317,7 @@ function decisive(
  * their lenient interpretation.
  */
 function isInvalidEitherWay(
-  recording: Recording,
+  recording: InterpretedHistory,
   ambiguities: readonly Ambiguity[],
   checker: Checker,
   options: ModelOptions,
@@ -433,7 +436,7 @@ function requireSuccess(history: History, result: CheckResult): CheckResult {
  * options explicitly
  */
 function withoutRealTime(
-  { hasRealTime, file: { format } }: Recording,
+  { hasRealTime, file: { format } }: InterpretedHistory,
   { name, needsRealTime = () => true, withoutRealTime }: Checker,
   { options, isExplicit }: Requested,
 ): ModelOptions | undefined {

@@ -4,17 +4,24 @@
  *
  * @module
  */
-import { type Fields } from "../formats/format.ts";
+import { type EventFields } from "../formats/format.ts";
 import { NEMESIS } from "../history.ts";
-import { type Context, type Operation } from "../normalize/operation.ts";
-import { type Parts, signalsOf, unusedOf } from "../normalize/records/parts.ts";
+import {
+  type RuleContext,
+  type RuleOperation,
+} from "../normalize/operation.ts";
+import {
+  type RecordParts,
+  signalsOf,
+  unusedOf,
+} from "../normalize/records/parts.ts";
 import { valueOf } from "../normalize/records/sql_transaction.ts";
 import { type Statement } from "../normalize/records/sql_words.ts";
 import { stepsIn } from "../normalize/rules/steps.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 
 /** One read or write, or a record that is neither, such as a `COMMIT`. */
-export interface Access {
+export interface RecordAccess {
   readonly kind: "read" | "write" | "other";
   readonly process: unknown;
   readonly outcome: "ok" | "fail" | "info";
@@ -24,17 +31,19 @@ export interface Access {
   /** The value that was read or written. A delete writes `null`. */
   readonly value: unknown;
   /** The fields that have no role. */
-  readonly unused: Fields | undefined;
+  readonly unused: EventFields | undefined;
 }
 
 /** Returns the accesses of a history in the order of its file. */
-export function accessesOf({ recording, operations }: Context): Access[] {
+export function accessesOf(
+  { recording, operations }: RuleContext,
+): RecordAccess[] {
   return recording.statements
     ?.filter(({ process }) => process !== NEMESIS).map(fromStatement) ??
     operations.flatMap(fromOperation);
 }
 
-function fromStatement(statement: Statement): Access {
+function fromStatement(statement: Statement): RecordAccess {
   const { kind, outcome, request, response } = statement;
   return {
     kind: kind === "read" || kind === "write" ? kind : "other",
@@ -47,14 +56,14 @@ function fromStatement(statement: Statement): Access {
   };
 }
 
-function fromOperation(operation: Operation): Access[] {
+function fromOperation(operation: RuleOperation): RecordAccess[] {
   const { schema, recorded, argument, result, unused, stepFields } = operation;
   const isRead = schema.kind === "query";
   const isWrite = schema.kind === "update" || schema.kind === "deletion";
   const written = isCompareAndSet(schema) && Array.isArray(argument)
     ? argument[1]
     : argument;
-  const access: Access = {
+  const access: RecordAccess = {
     kind: isRead ? "read" : isWrite ? "write" : "other",
     process: recorded.request.process,
     outcome: operation.outcome,
@@ -74,7 +83,7 @@ function fromOperation(operation: Operation): Access[] {
   }));
 }
 
-function statesOutcome(response: Parts | undefined): boolean {
+function statesOutcome(response: RecordParts | undefined): boolean {
   return response === undefined || signalsOf(response).length > 0 ||
     response.type !== undefined && response.type !== "return";
 }

@@ -5,9 +5,12 @@
  * @module
  */
 import { NEMESIS } from "../history.ts";
-import { type Context, type Operation } from "../normalize/operation.ts";
+import {
+  type RuleContext,
+  type RuleOperation,
+} from "../normalize/operation.ts";
 import { meaningOfWord } from "../normalize/outcome_words.ts";
-import { fieldOf, type Parts } from "../normalize/records/parts.ts";
+import { fieldOf, type RecordParts } from "../normalize/records/parts.ts";
 import { type RecordedOperation } from "../normalize/records/recording.ts";
 import { valueOf } from "../normalize/records/sql_transaction.ts";
 import { type Statement } from "../normalize/records/sql_words.ts";
@@ -18,7 +21,7 @@ const DATA_ROLES = ["key", "value", "input", "output", "from", "to"] as const;
 
 /** Returns the fields of such cells in successful operations on registers. */
 export function fieldsWithDroppedCells(
-  { recording, operations, schema, mapping }: Context,
+  { recording, operations, schema, mapping }: RuleContext,
   fields: ReadonlyMap<string, ReadonlySet<string>>,
 ): Set<string> {
   const dropped = new Set<string>();
@@ -40,7 +43,11 @@ export function fieldsWithDroppedCells(
     }
   }
 
-  function checkRecord(parts: Parts, used: unknown[], isWrite: boolean): void {
+  function checkRecord(
+    parts: RecordParts,
+    used: unknown[],
+    isWrite: boolean,
+  ): void {
     // The standard form defines which values are placeholders.
     const isStandard = parts.type !== undefined && fieldOf(parts, "f") === "f";
     for (const role of DATA_ROLES) {
@@ -98,7 +105,7 @@ function usedByStatement(row: Statement): unknown[] | undefined {
   return [key, valueOf(row, response)];
 }
 
-function usedByOperation(operation: Operation): unknown[] {
+function usedByOperation(operation: RuleOperation): unknown[] {
   const { key, argument, result, version, signals, observations } = operation;
   const isRead = operation.schema.kind === "query";
   return [key, isRead ? result : argument, version, signals, observations];

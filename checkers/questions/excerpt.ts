@@ -6,7 +6,7 @@
 import { sameJson } from "@glomers/common";
 import { type Finding } from "../findings/finding.ts";
 import { type Records } from "../formats/read.ts";
-import { type Recording } from "../normalize/records/interpret.ts";
+import { type InterpretedHistory } from "../normalize/records/interpret.ts";
 import { operationOf } from "../normalize/records/recording.ts";
 import { idOf } from "../normalize/records/sessions.ts";
 import { type Statement } from "../normalize/records/sql_words.ts";
@@ -15,7 +15,10 @@ import { isBlank, isScalar } from "../normalize/values.ts";
 import { isPair } from "../util/keyed.ts";
 
 /** Returns the file without the records that concern only other keys. */
-export function excerptFor(finding: Finding, recording: Recording): Records {
+export function excerptFor(
+  finding: Finding,
+  recording: InterpretedHistory,
+): Records {
   const { file, operations, statements } = recording;
   if (!statements && finding.key === undefined) return file;
   const rows = statements
@@ -36,7 +39,7 @@ export function excerptFor(finding: Finding, recording: Recording): Records {
 function statementsFor(
   finding: Finding,
   statements: readonly Statement[],
-  { operations, timeline, mapping }: Recording,
+  { operations, timeline, mapping }: InterpretedHistory,
 ): Statement[] {
   const keys = finding.operations.flatMap((index) => {
     const event = timeline.events[timeline.indices?.indexOf(index) ?? index];

@@ -6,7 +6,7 @@
  */
 import { findingsOf } from "../findings/from_prose.ts";
 import { type Records } from "../formats/read.ts";
-import { type Recording } from "../normalize/records/interpret.ts";
+import { type InterpretedHistory } from "../normalize/records/interpret.ts";
 import { excerptFor } from "./excerpt.ts";
 import { HistoryError } from "../formats/format.ts";
 import { unknownResult } from "../models/unknown_result.ts";
@@ -22,7 +22,7 @@ const MAX_HINT_RECORDS = 2000;
 export interface OpenReadings {
   readonly readings: readonly FieldReading[];
   /** The holder of the recording, which may be computed on first use. */
-  readonly source: { readonly recording: Recording };
+  readonly source: { readonly recording: InterpretedHistory };
   /** Checks records with additional `--map` entries. */
   readonly recheck: (file: Records, entries: readonly string[]) => CheckResult;
 }

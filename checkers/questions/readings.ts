@@ -21,7 +21,7 @@ import {
   isZeroValue,
 } from "../normalize/values.ts";
 import { statesAbsence } from "../observations/reports.ts";
-import { type Access } from "./accesses.ts";
+import { type RecordAccess } from "./accesses.ts";
 
 /** A meaning that an unknown field may have. */
 export interface FieldReading {
@@ -41,7 +41,7 @@ export interface FieldReading {
 
 /** What is known about the history without its unknown fields. */
 export interface Facts {
-  readonly accesses: readonly Access[];
+  readonly accesses: readonly RecordAccess[];
   readonly schema: Schema;
   /** The roles that named fields fill. */
   readonly roles: ReadonlySet<string>;
@@ -54,14 +54,14 @@ export interface Facts {
 interface Column extends Facts {
   readonly name: string;
   readonly hint: Hint | undefined;
-  readonly cell: (access: Access) => unknown;
+  readonly cell: (access: RecordAccess) => unknown;
   /** The distinct cells that are not blank. */
   readonly distinct: ReadonlySet<unknown>;
   /** The successful reads and writes. */
-  readonly reads: readonly Access[];
-  readonly writes: readonly Access[];
+  readonly reads: readonly RecordAccess[];
+  readonly writes: readonly RecordAccess[];
   /** Returns the writes, with any outcome, of a value to a key. */
-  readonly writersOf: (key: unknown, value: unknown) => readonly Access[];
+  readonly writersOf: (key: unknown, value: unknown) => readonly RecordAccess[];
 }
 
 type Proposal = Omit<FieldReading, "field"> | undefined;
@@ -100,8 +100,8 @@ export function readingsOf(
   const reads = succeeded.filter(({ kind }) => kind === "read");
   const writes = succeeded.filter(({ kind }) => kind === "write");
   const attempts = accesses.filter(({ kind }) => kind === "write");
-  let writers: Map<string, Access[]> | undefined;
-  const writersOf = (key: unknown, value: unknown): Access[] =>
+  let writers: Map<string, RecordAccess[]> | undefined;
+  const writersOf = (key: unknown, value: unknown): RecordAccess[] =>
     (writers ??= Map.groupBy(attempts, idOfWrite))
       .get(idOfWrite({ key, value })) ?? [];
   const known = { ...facts, reads, writes, writersOf };
@@ -137,8 +137,9 @@ export function readingsOf(
 const idOf = (value: unknown = null): unknown =>
   typeof value === "object" ? canonicalJson(value) : value;
 
-const idOfWrite = ({ key, value }: Pick<Access, "key" | "value">): string =>
-  `${idOf(key)} ${idOf(value)}`;
+const idOfWrite = (
+  { key, value }: Pick<RecordAccess, "key" | "value">,
+): string => `${idOf(key)} ${idOf(value)}`;
 
 const matches = (pattern: RegExp, cell: unknown): boolean =>
   pattern.test(asWord(Array.isArray(cell) ? cell[0] : cell) ?? "");
@@ -160,7 +161,7 @@ function asKeyPart(column: Column): Proposal {
   if (schema.keys === "none") {
     return isLikely ? { ...reading, entries: [] } : undefined;
   }
-  const readsOwnWrite = (read: Access): boolean => {
+  const readsOwnWrite = (read: RecordAccess): boolean => {
     const writers = column.writersOf(read.key, read.value);
     return isZeroValue(read.value) || writers.length === 0 ||
       writers.some((write) => sameJson(cell(write), cell(read)));
@@ -179,7 +180,7 @@ function asKeyPart(column: Column): Proposal {
 /** The cells of writes are often values that other writes stored in the key. */
 function holdsEarlierValues(column: Column): boolean {
   const { cell, reads, writes, writersOf } = column;
-  const isUnrelated = (read: Access): boolean =>
+  const isUnrelated = (read: RecordAccess): boolean =>
     !isZeroValue(cell(read)) && !sameJson(cell(read), read.value);
   if (reads.some(isUnrelated)) return false;
   const filled = writes.filter((write) => !isZeroValue(cell(write)));
@@ -214,7 +215,7 @@ function asPrevious(column: Column): Proposal {
 function asIfAbsent(column: Column): Proposal {
   const { name, cell, reads, writes, schema, roles } = column;
   if (!schema.observes || roles.has("if-absent")) return;
-  const isSet = (access: Access): boolean =>
+  const isSet = (access: RecordAccess): boolean =>
     !isZeroValue(cell(access)) && !matches(NO, cell(access));
   const reading = {
     meaning: "the condition that the key is absent",
@@ -223,7 +224,7 @@ function asIfAbsent(column: Column): Proposal {
   };
   const marked = writes.filter(isSet);
   if (new Set(marked.map(cell)).values().some(statesAbsence)) return reading;
-  const isMark = (write: Access): boolean =>
+  const isMark = (write: RecordAccess): boolean =>
     !isBlank(write.value) && sameJson(cell(write), cell(marked[0]));
   if (marked.length === 0 || reads.some(isSet) || !marked.every(isMark)) return;
   const values = new Map<unknown, unknown>();
@@ -242,7 +243,7 @@ function asIfAbsent(column: Column): Proposal {
 
 function asCondition(column: Column): Proposal {
   const { hint, cell, writes, schema } = column;
-  const isUnchecked = (write: Access): boolean =>
+  const isUnchecked = (write: RecordAccess): boolean =>
     !isZeroValue(cell(write)) &&
     !(schema.observes && statesAbsence(cell(write)));
   if (hint !== "condition" || !writes.some(isUnchecked)) return;
@@ -254,8 +255,8 @@ function asCondition(column: Column): Proposal {
 function asRows(column: Column): Proposal {
   const { name, cell, distinct, reads, writes, writersOf } = column;
   if (!column.schema.observes || column.roles.has("rows")) return;
-  const isYes = (access: Access): boolean => matches(YES, cell(access));
-  const isNo = (access: Access): boolean => matches(NO, cell(access));
+  const isYes = (access: RecordAccess): boolean => matches(YES, cell(access));
+  const isNo = (access: RecordAccess): boolean => matches(NO, cell(access));
   const counted = writes.filter((write) => !isBlank(cell(write)));
   const fits = counted.length > 0 &&
     counted.every((write) => isYes(write) || isNo(write)) &&
@@ -283,8 +284,8 @@ function asOutcome(column: Column): Proposal {
   const { name, hint, cell, distinct, accesses, roles } = column;
   const meaning = "an outcome or an error";
   const failures = new Set(distinct.values().filter(reportsFailure));
-  const says = (access: Access): boolean => failures.has(cell(access));
-  const contradicts = (access: Access): boolean =>
+  const says = (access: RecordAccess): boolean => failures.has(cell(access));
+  const contradicts = (access: RecordAccess): boolean =>
     access.outcome === "ok" && access.isStated && says(access) ||
     access.kind === "read" && !isZeroValue(access.value) &&
       matches(CACHE_RESULT, cell(access));

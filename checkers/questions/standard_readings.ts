@@ -6,7 +6,7 @@
 import { type CompactHistory } from "../compact/compact_history.ts";
 import { hintOf } from "../formats/field_names.ts";
 import { type Checker } from "../models/definition.ts";
-import { type Access } from "./accesses.ts";
+import { type RecordAccess } from "./accesses.ts";
 import { type FieldReading, readingsOf } from "./readings.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { NONE } from "../util/operation_table.ts";
@@ -35,7 +35,7 @@ function accessAt(
   history: CompactHistory,
   row: number,
   names: readonly string[],
-): Access {
+): RecordAccess {
   const { records, annotations: { invocations, completions, isKeyed } } =
     history;
   const first = invocations.get(row);

@@ -86,7 +86,7 @@ const lengthOf = ({ cycle = [] }: Instance): number =>
   Math.max(2, cycle.length);
 
 /** The history and options of a check. */
-export interface Subject {
+export interface CheckSubject {
   readonly history: History;
   readonly options: TxnOptions;
   /**
@@ -106,7 +106,7 @@ export interface Subject {
  */
 export function verdict(
   anomalies: Anomalies,
-  { history, options, recheck }: Subject,
+  { history, options, recheck }: CheckSubject,
   caveats: SearchCaveats & {
     /** The models that could be neither proven nor refuted. */
     readonly undecided?: readonly string[];

@@ -6,7 +6,7 @@
 import { compare } from "@glomers/common";
 
 /** An inclusive range of consecutive sums. */
-export type Range = readonly [lower: bigint, upper: bigint];
+export type SumRange = readonly [lower: bigint, upper: bigint];
 
 /**
  * Returns every total that results from adding a subset of `maybe` to
@@ -15,19 +15,19 @@ export type Range = readonly [lower: bigint, upper: bigint];
 export function acceptableSums(
   definite: bigint,
   maybe: readonly bigint[],
-): Range[] {
-  let acceptable: Range[] = [[definite, definite]];
+): SumRange[] {
+  let acceptable: SumRange[] = [[definite, definite]];
   for (const delta of maybe) {
     acceptable = merge([
       ...acceptable,
-      ...acceptable.map(([a, b]): Range => [a + delta, b + delta]),
+      ...acceptable.map(([a, b]): SumRange => [a + delta, b + delta]),
     ]);
   }
   return acceptable;
 }
 
 /** Sorts ranges and merges those that overlap or are adjacent. */
-function merge(ranges: Range[]): Range[] {
+function merge(ranges: SumRange[]): SumRange[] {
   const result: [bigint, bigint][] = [];
   for (const [a, b] of ranges.sort((x, y) => compare(x[0], y[0]))) {
     const last = result.at(-1);

@@ -5,12 +5,12 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { bundle, type Entry, isBundled } from "./bundle.ts";
+import { bundle, type BundleEntry, isBundled } from "./bundle.ts";
 import { INSTALLATION } from "./installation.ts";
 import { LOCK_FLAGS } from "./lock.ts";
 
 /** Returns the same code as {@linkcode bundle}, without blocking for a build. */
-export async function bundleInBackground(entry: Entry): Promise<string> {
+export async function bundleInBackground(entry: BundleEntry): Promise<string> {
   if (isBundled(entry)) return bundle(entry);
   const script = `const { bundle } = await import("@glomers/bundles");
     console.log(bundle("${entry}"));`;

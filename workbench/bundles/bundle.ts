@@ -32,9 +32,9 @@ const entries = {
   worker: "workbench/lab/worker/worker.ts",
 } as const;
 
-export type Entry = keyof typeof entries;
+export type BundleEntry = keyof typeof entries;
 
-function recipeOf(name: Entry): Recipe {
+function recipeOf(name: BundleEntry): Recipe {
   const entry = INSTALLATION + entries[name];
   return {
     name,
@@ -57,13 +57,13 @@ function recipeOf(name: Entry): Recipe {
 }
 
 /** The bundles that this process built while no cache folder was writable. */
-const inMemory = new Map<Entry, { inputs: Stamps; code: string }>();
+const inMemory = new Map<BundleEntry, { inputs: Stamps; code: string }>();
 
 /**
  * Checks whether a bundle is prebuilt or cached. If it is neither, {@linkcode
  * bundle} must build it, which takes several seconds.
  */
-export const isBundled = (entry: Entry): boolean =>
+export const isBundled = (entry: BundleEntry): boolean =>
   IS_PACKAGE ||
   findBundle(recipeOf(entry), cacheFolders(INSTALLATION)) !== undefined;
 
@@ -75,7 +75,7 @@ export const isBundled = (entry: Entry): boolean =>
  * @throws {RunError} if the bundle cannot be built
  */
 export function bundle(
-  entry: Entry,
+  entry: BundleEntry,
   folders: readonly string[] = cacheFolders(INSTALLATION),
 ): string {
   if (IS_PACKAGE) {
@@ -85,7 +85,7 @@ export function bundle(
   return manifest === undefined ? bundleInMemory(entry) : codeOf(manifest);
 }
 
-function bundleInMemory(entry: Entry): string {
+function bundleInMemory(entry: BundleEntry): string {
   const known = inMemory.get(entry);
   if (known !== undefined && areUnchanged(known.inputs)) return known.code;
   const folder = makeTemporaryFolder();

@@ -11,10 +11,13 @@ import {
   notesOf,
   type TestResult,
 } from "@glomers/cluster";
-import { type Summary } from "./terminal/output.ts";
+import { type JsonSummary } from "./terminal/output.ts";
 
 /** Summarizes a run whose report, if it has one, is at `reportPath`. */
-export function summarizeRun(result: TestResult, reportPath?: string): Summary {
+export function summarizeRun(
+  result: TestResult,
+  reportPath?: string,
+): JsonSummary {
   return {
     valid: result.valid,
     kinds: kindsOf(result),

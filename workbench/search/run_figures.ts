@@ -26,15 +26,15 @@ export interface RunFigures {
    */
   readonly messages: number;
   /** The latency of successful operations. Absent if none succeeded. */
-  readonly latency?: Times;
+  readonly latency?: TimeQuantiles;
   /**
    * The time from the write of a value until every subsequent read contains
    * that value. Absent if the workload does not measure this time.
    */
-  readonly stable?: Times;
+  readonly stable?: TimeQuantiles;
 }
 
-export interface Times {
+export interface TimeQuantiles {
   readonly median: number;
   readonly p99: number;
   readonly max: number;
@@ -63,7 +63,7 @@ const sendsNoRequest = (op: Op | undefined): boolean =>
 
 function timesOf(
   quantiles: Readonly<Record<string, number>> | undefined,
-): Times | undefined {
+): TimeQuantiles | undefined {
   if (quantiles?.["0.5"] === undefined) return undefined;
   const { "0.5": median, "0.99": p99, "1": max } = quantiles;
   return { median, p99, max };

@@ -11,7 +11,7 @@
 import {
   edn,
   EdnError,
-  type Fields,
+  type EventFields,
   HistoryError,
   jepsenLog,
   jepsenText,
@@ -37,7 +37,7 @@ export interface JepsenHistory {
 }
 
 /** The parts of Jepsen's test map that determine each client's node. */
-export interface Threads {
+export interface JepsenThreads {
   readonly nodes: readonly string[];
   readonly concurrency?: number;
 }
@@ -89,7 +89,7 @@ const sources: readonly Source[] = [
  */
 export async function readJepsenHistory(
   folder: string,
-  threads: Threads,
+  threads: JepsenThreads,
 ): Promise<JepsenHistory> {
   const notes: string[] = [];
   for (const { name, read, note } of sources) {
@@ -108,11 +108,11 @@ export async function readJepsenHistory(
 }
 
 /** A function that returns the fields of a line's event, if it has one. */
-type LineParser = (line: string) => Fields | undefined;
+type LineParser = (line: string) => EventFields | undefined;
 
 /** Passes single lines to a format's reader, so that an error loses only one. */
 function lineParserOf(format: TextFormat): LineParser {
-  const emitted: Fields[] = [];
+  const emitted: EventFields[] = [];
   const reader = format.reader((fields) => emitted.push(fields));
   return (line) => {
     reader.add(`${line}\n`);
@@ -187,7 +187,7 @@ async function readEdn(path: string): Promise<FileEvents> {
   };
 }
 
-function eventOf(fields: Fields): Event | undefined {
+function eventOf(fields: EventFields): Event | undefined {
   const { process, type, f, value, time, index, error, ...more } = fields;
   const isProcess = typeof process === "number" || process === NEMESIS;
   if (!isProcess || !isOpType(type) || typeof f !== "string") return undefined;
@@ -217,7 +217,7 @@ function plain(value: unknown): unknown {
 }
 
 /** Converts Jepsen's events to the workbench's history format. */
-function historyOf(events: readonly Event[], threads: Threads): History {
+function historyOf(events: readonly Event[], threads: JepsenThreads): History {
   const nodeOf = createNodeLookup(events, threads);
   const isIndexed = events.every(({ index }) => index !== undefined);
   let last = 0;
@@ -246,7 +246,7 @@ function historyOf(events: readonly Event[], threads: Threads): History {
  */
 function createNodeLookup(
   events: readonly Event[],
-  { nodes, concurrency }: Threads,
+  { nodes, concurrency }: JepsenThreads,
 ): (process: number) => string | undefined {
   const processes = events.flatMap(({ process }) =>
     typeof process === "number" ? [process] : []

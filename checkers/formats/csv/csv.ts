@@ -7,10 +7,10 @@
  */
 import { sameJson } from "@glomers/common";
 import { Field, setOwnField, setStandardField } from "../building.ts";
-import { Column } from "./csv_cells.ts";
+import { CellReader } from "./csv_cells.ts";
 import {
+  type CsvLayout,
   isBlank,
-  type Layout,
   layoutOf,
   STANDARD_COLUMNS,
 } from "./csv_layout.ts";
@@ -18,7 +18,7 @@ import { type Row, RowSplitter } from "./csv_rows.ts";
 import { describeDuplicate } from "../json/duplicate_keys.ts";
 import {
   type Emit,
-  type Fields,
+  type EventFields,
   HistoryError,
   MAX_LENGTH,
   quoted,
@@ -44,8 +44,8 @@ export const csv: TextFormat = {
 };
 
 class Table implements Reader {
-  #layout: Layout | undefined;
-  #columns: readonly Column[] = [];
+  #layout: CsvLayout | undefined;
+  #columns: readonly CellReader[] = [];
   /** Whether a column's name is repeated, or is inherited by every object. */
   #hasNameClash = false;
   /** The line of the first row that has fewer cells than the header. */
@@ -83,7 +83,7 @@ class Table implements Reader {
     if (this.#layout === undefined) {
       this.#layout = layoutOf(text) ?? throwNotATable(text);
       const { columns, delimiter } = this.#layout;
-      this.#columns = columns.map((name) => new Column(name, delimiter));
+      this.#columns = columns.map((name) => new CellReader(name, delimiter));
       this.#hasNameClash = new Set(columns).size < columns.length ||
         columns.some((name) => name in {});
     }
@@ -96,7 +96,7 @@ class Table implements Reader {
     if (this.#layout !== undefined) this.#read(this.#layout, true);
   }
 
-  #read(layout: Layout, isWhole: boolean): void {
+  #read(layout: CsvLayout, isWhole: boolean): void {
     const { delimiter, columns, above } = layout;
     const rows = new RowSplitter(
       this.#text,
@@ -138,7 +138,7 @@ class Table implements Reader {
     );
   }
 
-  #recordIn({ cells, width }: Row, delimiter: string): Fields {
+  #recordIn({ cells, width }: Row, delimiter: string): EventFields {
     const columns = this.#columns;
     const line = this.#line;
     if (cells.length > columns.length) {
@@ -169,7 +169,10 @@ class Table implements Reader {
    * timestamp. A timestamp with missing digits would sort that event before
    * earlier ones.
    */
-  #refuseTruncatedTime({ time }: Fields, endsWithoutNewline: boolean): void {
+  #refuseTruncatedTime(
+    { time }: EventFields,
+    endsWithoutNewline: boolean,
+  ): void {
     if (typeof time !== "number" || this.#columns.at(-1)?.name !== "time") {
       return;
     }
@@ -196,7 +199,7 @@ class Table implements Reader {
 
 /** Sets a field of any name, and throws if it already has another value. */
 function defineField(
-  record: Fields,
+  record: EventFields,
   name: string,
   value: unknown,
   line: number,

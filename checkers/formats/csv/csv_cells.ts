@@ -41,7 +41,7 @@ interface Cell {
 const scanner = new LineScanner();
 
 /** Reads the cells of one column. */
-export class Column {
+export class CellReader {
   readonly name: string;
   readonly #isKey: boolean;
   readonly #isTime: boolean;

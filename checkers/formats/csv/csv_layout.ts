@@ -28,7 +28,7 @@ const MIN_NAMES = 3;
 /** The shape of a column name: a short text that starts with a letter. */
 const NAME = /^[#_@:]?\s?\p{L}[^,;\t\n"]{0,63}$/u;
 
-export interface Layout {
+export interface CsvLayout {
   readonly delimiter: string;
   readonly columns: readonly string[];
   readonly hasHeader: boolean;
@@ -52,7 +52,7 @@ interface Sample {
 }
 
 /** Returns the layout of a table, or undefined if the text is not a table. */
-export function layoutOf(head: string): Layout | undefined {
+export function layoutOf(head: string): CsvLayout | undefined {
   const samples = DELIMITERS.map((delimiter) => sampleOf(head, delimiter));
   // Look for known column names first, because a title line can look like a
   // header with unknown names.
@@ -120,7 +120,7 @@ function isUnknownHeader(
   return below.slice(0, MAX_ABOVE).some((row) => row.length === header.length);
 }
 
-function withHeader(sample: Sample, position: number): Layout {
+function withHeader(sample: Sample, position: number): CsvLayout {
   return {
     delimiter: sample.delimiter,
     columns: sample.rows[position].map(columnName),
@@ -130,7 +130,7 @@ function withHeader(sample: Sample, position: number): Layout {
   };
 }
 
-function withoutHeader(sample: Sample, position: number): Layout {
+function withoutHeader(sample: Sample, position: number): CsvLayout {
   return {
     delimiter: sample.delimiter,
     columns: STANDARD_COLUMNS,

@@ -8,7 +8,7 @@
  */
 import {
   type Emit,
-  type Fields,
+  type EventFields,
   HistoryError,
   MAX_LENGTH,
   quoted,
@@ -51,7 +51,7 @@ class JsonArray implements Reader {
    */
   #around: string[] | undefined;
   #length = 0;
-  #first: Fields | undefined;
+  #first: EventFields | undefined;
 
   constructor(emit: Emit) {
     this.#objects = new JsonObjects(

@@ -8,13 +8,13 @@ import { NestingError, parseShallow } from "@glomers/common";
 import { newlines } from "../text.ts";
 import { unclosedBracketIn } from "./brackets.ts";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
-import { type Fields, HistoryError, quoted } from "../format.ts";
+import { type EventFields, HistoryError, quoted } from "../format.ts";
 
 /**
  * Parses a record, and throws a `HistoryError` unless it is a JSON object
  * without conflicting keys.
  */
-export function parseEvent(text: string, line: number): Fields {
+export function parseEvent(text: string, line: number): EventFields {
   const value = parseValue(text, line);
   if (!isObject(value)) {
     throw new HistoryError(

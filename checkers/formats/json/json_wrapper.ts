@@ -10,7 +10,7 @@ import { MAX_DEPTH, NestingError } from "@glomers/common";
 import { requireClosed } from "./brackets.ts";
 import { endOfString } from "./duplicate_keys.ts";
 import { fold, hasStartField } from "../field_names.ts";
-import { type Fields, HistoryError, show } from "../format.ts";
+import { type EventFields, HistoryError, show } from "../format.ts";
 import { JsonObjects } from "./json_objects.ts";
 import { parseLeniently } from "./json_text.ts";
 
@@ -28,7 +28,7 @@ const MIN_FIELDS = 3;
 interface Candidate {
   readonly name: string;
   readonly position: number;
-  readonly first: Fields;
+  readonly first: EventFields;
   /**
    * The closing brackets of all the objects and arrays that enclose this array.
    */
@@ -113,7 +113,7 @@ function scanFirstObject(head: string): Scan {
  * Checks whether an object is itself a record rather than a wrapper. The arrays
  * in a record are values, not histories.
  */
-function isRecord(object: Fields): boolean {
+function isRecord(object: EventFields): boolean {
   return isEvent(object) || "process" in object || "f" in object;
 }
 
@@ -127,7 +127,7 @@ function isRecord(object: Fields): boolean {
  */
 export function refuseOtherEvents(
   around: string,
-  first: Fields | undefined,
+  first: EventFields | undefined,
   line: number,
 ): void {
   let wrapper: unknown;
@@ -193,7 +193,7 @@ export function isEvent(value: unknown): boolean {
  * Returns the first object of an array, or undefined if the text does not
  * contain that object in full.
  */
-function firstObjectIn(text: string, begin: number): Fields | undefined {
+function firstObjectIn(text: string, begin: number): EventFields | undefined {
   if (!/^\s*\{/.test(text.slice(begin, begin + 100))) return undefined;
   let first: string | undefined;
   const objects = new JsonObjects((text) => first = text, () => !first);
@@ -205,7 +205,7 @@ function firstObjectIn(text: string, begin: number): Fields | undefined {
  * Parses a JSON object. Returns undefined for malformed text, because the
  * format's reader reports the error later.
  */
-function tryParse(text: string): Fields | undefined {
+function tryParse(text: string): EventFields | undefined {
   try {
     const value = parseLeniently(text);
     return isObject(value) ? value : undefined;

@@ -15,7 +15,7 @@ import { unclosedBracketIn } from "./brackets.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,
-  type Fields,
+  type EventFields,
   type Reader,
   type TextFormat,
   TruncationError,
@@ -112,7 +112,7 @@ class JsonLines implements Reader {
 const WHOLE = /^\s*\{.*\}\s*$/s;
 
 /** Parses a line that is exactly one event, or returns undefined. */
-function plainEventIn(text: string): Fields | undefined {
+function plainEventIn(text: string): EventFields | undefined {
   if (unclosedBracketIn(text) !== undefined) return undefined;
   try {
     const value = parseShallow(text);

@@ -9,7 +9,7 @@
  * @module
  */
 import { copyOf, Field, setStandardField } from "../building.ts";
-import { type Fields, LONG_RECORD } from "../format.ts";
+import { type EventFields, LONG_RECORD } from "../format.ts";
 import { countKeys } from "./duplicate_keys.ts";
 
 /** The character codes that the scanner distinguishes. */
@@ -103,7 +103,7 @@ export class LineScanner {
    * @param end the position of the line's newline. No token can contain a
    * newline, so the scanner never reads beyond it.
    */
-  record(begin: number, end: number): Fields | undefined {
+  record(begin: number, end: number): EventFields | undefined {
     if (end - begin > LONG_RECORD) return undefined;
     this.#at = begin;
     this.#itemCount = 0;
@@ -174,7 +174,7 @@ export class LineScanner {
     return true;
   }
 
-  #object(depth: number): Fields | undefined {
+  #object(depth: number): EventFields | undefined {
     const begin = this.#at++;
     const object: Record<string, unknown> = {};
     if (this.#peek() === Char.CloseBrace) {
@@ -210,7 +210,7 @@ export class LineScanner {
    * `JSON.parse` builds it, because assigning to a key such as "900" would
    * reserve memory for all smaller keys.
    */
-  #numberedMap(begin: number): Fields | undefined {
+  #numberedMap(begin: number): EventFields | undefined {
     const codes = this.#codes;
     let at = begin;
     let open = 0;
@@ -233,7 +233,7 @@ export class LineScanner {
       if (open > MAX_DEPTH) return undefined;
     } while (open > 0);
     this.#at = at;
-    const map = this.#parse<Fields>(begin, at);
+    const map = this.#parse<EventFields>(begin, at);
     return countKeys(map) === keys ? map : undefined;
   }
 

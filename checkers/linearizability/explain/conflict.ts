@@ -15,7 +15,7 @@ import { type Budget, minimize } from "./budget.ts";
 import { type Violation } from "./first_violation.ts";
 import {
   isLinearizableWithOptional,
-  type Requirement,
+  type OperationRequirement,
   stateKey,
 } from "./optional_operations.ts";
 
@@ -110,7 +110,7 @@ function isConflict<State, Operation>(
 function withRequirement<Operation>(
   interval: Interval<Operation>,
   isRequired: boolean,
-): Interval<Requirement<Operation>> {
+): Interval<OperationRequirement<Operation>> {
   return {
     ...interval,
     operation: { operation: interval.operation, isRequired },

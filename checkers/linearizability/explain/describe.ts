@@ -11,13 +11,13 @@ import { failuresIn } from "../calls.ts";
 import { type HistoryModel, type Shortcut } from "../model.ts";
 import {
   describeState,
-  type Explanation,
   intervalsOf,
   modelOf,
   type Part,
+  type PartExplanation,
   type Placeable,
 } from "../part.ts";
-import { type Decision } from "../parts.ts";
+import { type PartDecision } from "../parts.ts";
 import { Budget } from "./budget.ts";
 import { type Argument, explainByCases, nounOf } from "./cases.ts";
 import { isUnconditional, minimalConflict } from "./conflict.ts";
@@ -39,7 +39,7 @@ import { hiddenDifference } from "../../findings/differences.ts";
 const MAX_NAMED = 4;
 
 /** A history and the settings with which it is checked. */
-export interface Context<State, Operation> {
+export interface CheckedHistory<State, Operation> {
   readonly history: History;
   readonly model: HistoryModel<State, Operation>;
   readonly isKeyed: boolean;
@@ -59,18 +59,21 @@ export interface Context<State, Operation> {
  * reads from `parts`
  */
 export function withExplanations<State, Operation>(
-  { history, model, isKeyed, isProbe = false }: Context<State, Operation>,
+  { history, model, isKeyed, isProbe = false }: CheckedHistory<
+    State,
+    Operation
+  >,
   parts: readonly Part<Operation, State>[],
-  decisions: readonly Decision[],
+  decisions: readonly PartDecision[],
   complete: readonly Part<Operation, State>[] = parts,
-): Decision[] {
+): PartDecision[] {
   let failures: ReturnType<typeof failuresIn<State, Operation>> | undefined;
   return decisions.map((decision, i) => {
     if (decision.linearizable === true) return decision;
     const part = parts[i];
     const key = keyOf(part, isKeyed);
     const subject = { model: modelOf(model, part), key, calls: part.calls };
-    const describe = (): Explanation => {
+    const describe = (): PartExplanation => {
       if (decision.linearizable === "unknown") {
         return describeUndecided(subject);
       }
@@ -99,15 +102,18 @@ export function keyOf(
 }
 
 /** Sets the key of an explanation, unless the key is undefined. */
-export function withKey(explanation: Explanation, key: unknown): Explanation {
+export function withKey(
+  explanation: PartExplanation,
+  key: unknown,
+): PartExplanation {
   return key === undefined ? explanation : { ...explanation, key };
 }
 
 /** Adds a remark if the timeline shortens two different values alike. */
 function withDifference(
-  explanation: Explanation,
+  explanation: PartExplanation,
   calls: readonly Placeable<unknown>[],
-): Explanation {
+): PartExplanation {
   const { steps = [], remarks = [] } = explanation;
   const shown = new Set(steps.map(({ operation }) => operation));
   // A pair is a key and its value, or the arguments of a compare-and-set.
@@ -130,10 +136,10 @@ function noOrder(key: unknown): Sentence {
 
 function describeViolation<State, Operation>(
   subject: Subject<State, Operation>,
-  { stuck, shortcut, refutation, isBeyondSearch }: Decision,
+  { stuck, shortcut, refutation, isBeyondSearch }: PartDecision,
   failures: readonly Placeable<Operation>[],
   allCalls: readonly Placeable<Operation>[],
-): Explanation {
+): PartExplanation {
   const { model, key, calls } = subject;
   const stuckInvocations = new Set(stuck);
   const guess = calls.reduce(
@@ -178,7 +184,7 @@ function describeViolation<State, Operation>(
 function describeWitnesses<State, Operation>(
   { key, calls }: Subject<State, Operation>,
   { why, stuck }: Shortcut,
-): Explanation {
+): PartExplanation {
   const witnesses = stuck.map((id) => calls[id]);
   return {
     headline: say`${capital(why)}${atKey(key)}`,
@@ -190,7 +196,7 @@ function describeWitnesses<State, Operation>(
 function describeStaleRead<State, Operation>(
   { model, key, calls }: Subject<State, Operation>,
   violation: Violation<Operation>,
-): Explanation | undefined {
+): PartExplanation | undefined {
   const read = calls[violation.last];
   const isRead = model.isRead?.(read.operation) === true &&
     read.complete?.type === "ok";
@@ -214,7 +220,7 @@ function describeStaleRead<State, Operation>(
 function describeConflict<State, Operation>(
   subject: Subject<State, Operation>,
   violation: Violation<Operation>,
-): Explanation | undefined {
+): PartExplanation | undefined {
   const { model, key, calls } = subject;
   const conflict = minimalConflict(model, violation, new Budget());
   if (conflict === undefined) return undefined;
@@ -318,7 +324,7 @@ function unreachableState<State, Operation>(
 function describePrefix<State, Operation>(
   { key, calls }: Subject<State, Operation>,
   { last }: Violation<Operation>,
-): Explanation {
+): PartExplanation {
   return {
     headline: noOrder(key),
     remarks: [say`The violation occurred no later than this operation:`],
@@ -328,7 +334,7 @@ function describePrefix<State, Operation>(
 
 function describeUndecided<State, Operation>(
   { key, calls }: Subject<State, Operation>,
-): Explanation {
+): PartExplanation {
   const indeterminate = calls.filter(({ complete }) => complete === undefined);
   const total = counted(calls.length, "operation");
   return {

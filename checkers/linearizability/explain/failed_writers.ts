@@ -15,7 +15,7 @@ import { type Op } from "../../history.ts";
 import { type Validity } from "../../result.ts";
 import { codeOf, isRefused, mentionsTimeout } from "../../run/failures.ts";
 import { monitor } from "../monitors/mod.ts";
-import { type Explanation, intervalsOf, type Placeable } from "../part.ts";
+import { intervalsOf, type PartExplanation, type Placeable } from "../part.ts";
 import { type Budget, minimize } from "./budget.ts";
 import {
   atKey,
@@ -130,7 +130,7 @@ export function describeFailedWriters(
   key: unknown,
   allWriters: readonly Placeable<unknown>[],
   observer: Placeable<unknown> | undefined,
-): Explanation | undefined {
+): PartExplanation | undefined {
   const observers = observer === undefined ? [] : [observer];
   const observedAt = observer?.complete?.index ?? Infinity;
   const writers = allWriters.filter(({ invoke }) => invoke.index < observedAt);

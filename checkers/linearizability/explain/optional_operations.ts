@@ -13,7 +13,7 @@ import { asJson } from "../search/states.ts";
 import { type Budget } from "./budget.ts";
 
 /** An operation, and whether a linearization must contain it. */
-export interface Requirement<Operation> {
+export interface OperationRequirement<Operation> {
   readonly operation: Operation;
   readonly isRequired: boolean;
 }
@@ -48,10 +48,13 @@ export function stateKey<State, Operation>(
 export function isLinearizableWithOptional<State, Operation>(
   model: Model<State, Operation>,
   starts: readonly State[],
-  intervals: readonly Interval<Requirement<Operation>>[],
+  intervals: readonly Interval<OperationRequirement<Operation>>[],
   budget: Budget,
 ): Validity {
-  const subsets: Model<ReadonlyMap<string, State>, Requirement<Operation>> = {
+  const subsets: Model<
+    ReadonlyMap<string, State>,
+    OperationRequirement<Operation>
+  > = {
     name: model.name,
     init: new Map(starts.map((state) => [stateKey(model, state), state])),
     key: (states) => [...states.keys()].sort().join("\n"),

@@ -9,7 +9,7 @@ import { displayValue } from "../../findings/words.ts";
 import { canonicalJson, sameJson, times } from "@glomers/common";
 import { who } from "../../history.ts";
 import { type Validity } from "../../result.ts";
-import { type Explanation, type Placeable } from "../part.ts";
+import { type PartExplanation, type Placeable } from "../part.ts";
 import { type Budget, minimize } from "./budget.ts";
 import { type Violation } from "./first_violation.ts";
 import {
@@ -44,7 +44,7 @@ export function describeRepeatedAppend<State, Operation>(
   { intervals, last }: Violation<Operation>,
   failures: readonly Placeable<Operation>[],
   budget: Budget,
-): Explanation | undefined {
+): PartExplanation | undefined {
   const reader = calls[last];
   if (reader.complete?.type !== "ok") return undefined;
   const result = valueIn(reader.complete, key);
@@ -114,7 +114,7 @@ export function describeRepeatedRemoval<State, Operation>(
   { key, calls }: Subject<State, Operation>,
   { invoke, complete }: Placeable<Operation>,
   failures: readonly Placeable<Operation>[],
-): Explanation | undefined {
+): PartExplanation | undefined {
   const words = REMOVALS.get(invoke.f);
   if (words === undefined || complete?.type !== "ok") return undefined;
   const value = valueIn(complete, key) ?? null;

@@ -13,7 +13,7 @@ export {
 } from "./collections.ts";
 export { type ElementOperation } from "./queue_order.ts";
 export { keyValue } from "./key_value.ts";
-export { type MicroOperation, multiRegister } from "./multi_register.ts";
+export { multiRegister, type RegisterAccess } from "./multi_register.ts";
 export {
   fencedMutex,
   mutex,

@@ -11,7 +11,7 @@ import { type HistoryModel } from "../model.ts";
  * One read or write within a transaction. The key is a string, and the value is
  * serialized as JSON.
  */
-export type MicroOperation = readonly [
+export type RegisterAccess = readonly [
   f: "read" | "write",
   key: string,
   value: string,
@@ -21,9 +21,9 @@ export type MicroOperation = readonly [
  * The value of each key, serialized as JSON. A key that is absent from the
  * record still has its initial value.
  */
-export type Registers = Readonly<Record<string, string>>;
+export type MultiRegisterState = Readonly<Record<string, string>>;
 
-const names: ReadonlyMap<unknown, MicroOperation[0]> = new Map([
+const names: ReadonlyMap<unknown, RegisterAccess[0]> = new Map([
   ["r", "read"],
   ["w", "write"],
   ["read", "read"],
@@ -34,7 +34,7 @@ const names: ReadonlyMap<unknown, MicroOperation[0]> = new Map([
  * Copies the registers to an object without a prototype, so that a key such as
  * "constructor" does not resolve to an inherited property.
  */
-const copied = (registers: Registers): Record<string, string> =>
+const copied = (registers: MultiRegisterState): Record<string, string> =>
   Object.assign(Object.create(null), registers);
 
 /**
@@ -50,7 +50,7 @@ const copied = (registers: Registers): Record<string, string> =>
 export function multiRegister(
   initial: Readonly<Record<string, unknown>> = {},
   others?: unknown,
-): HistoryModel<Registers, readonly MicroOperation[]> {
+): HistoryModel<MultiRegisterState, readonly RegisterAccess[]> {
   const start = others === undefined ? undefined : canonicalJson(others);
   const known = Object.entries(initial).map(([key, value]) =>
     [key, canonicalJson(value)] as const

@@ -7,7 +7,7 @@
 const ROOT = 1;
 
 /** Counters for the positions below `size`. Each method takes O(log n) time. */
-export class Coverage {
+export class CoverageTree {
   readonly #size: number;
   /**
    * For each node, the amount that was added to all of its positions at once.

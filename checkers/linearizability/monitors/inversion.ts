@@ -5,7 +5,7 @@
  */
 
 /** The invocation and completion times of an operation. */
-export interface Timed {
+export interface TimedOperation {
   /** The operation's position in the list of intervals. */
   readonly id: number;
   readonly begin: number;
@@ -22,7 +22,7 @@ export interface Inversion<T> {
 }
 
 /** Finds two operations whose order contradicts real time. */
-export function findInversion<T extends Timed>(
+export function findInversion<T extends TimedOperation>(
   order: readonly T[],
 ): Inversion<T> | undefined {
   let lastToBegin = order[0];
@@ -35,6 +35,6 @@ export function findInversion<T extends Timed>(
   return undefined;
 }
 
-export function byBegin(a: Timed, b: Timed): number {
+export function byBegin(a: TimedOperation, b: TimedOperation): number {
   return a.begin - b.begin;
 }

@@ -7,7 +7,7 @@
  */
 import { countLeading } from "@glomers/common";
 import { type Numbered } from "../models/empty_takes.ts";
-import { Coverage } from "./coverage.ts";
+import { CoverageTree } from "./coverage.ts";
 
 /** An element that is definitely on the stack from `pushEnd` to `popBegin`. */
 export interface Lifetime {
@@ -112,12 +112,12 @@ class Presence {
    * The sorted starts of the pops, which are the only times when a gap opens.
    */
   readonly #times: Float64Array;
-  readonly #coverage: Coverage;
+  readonly #coverage: CoverageTree;
 
   constructor(lifetimes: readonly Lifetime[]) {
     this.#times = new Float64Array(lifetimes.map(({ popBegin }) => popBegin))
       .sort();
-    this.#coverage = new Coverage(lifetimes.length);
+    this.#coverage = new CoverageTree(lifetimes.length);
     for (const lifetime of lifetimes) this.#cover(lifetime, 1);
   }
 

@@ -11,11 +11,11 @@ import {
   byBegin,
   findInversion,
   type Inversion,
-  type Timed,
+  type TimedOperation,
 } from "./inversion.ts";
 
 /** An operation with the value that the register has right after it. */
-interface Access extends Timed {
+interface Access extends TimedOperation {
   readonly value: string;
 }
 

@@ -11,10 +11,10 @@ import {
   byBegin,
   findInversion,
   type Inversion,
-  type Timed,
+  type TimedOperation,
 } from "./inversion.ts";
 
-interface Read extends Timed {
+interface Read extends TimedOperation {
   readonly elements: readonly string[];
 }
 
@@ -23,9 +23,9 @@ interface Read extends Timed {
  * first invocation of an add of that element (`id`) to the first completion of
  * such an add (`firstToEnd`). All other adds of the element have no effect.
  */
-interface Entry extends Timed {
+interface Entry extends TimedOperation {
   readonly element: string;
-  readonly firstToEnd: Timed;
+  readonly firstToEnd: TimedOperation;
 }
 
 /**
@@ -42,7 +42,7 @@ export function monitorSet(
 ): Shortcut | undefined {
   if (init.length > 0) return undefined;
   const reads: Read[] = [];
-  const adds = new Map<string, Timed[]>();
+  const adds = new Map<string, TimedOperation[]>();
   for (
     const [id, { operation, begin, end = Infinity }] of intervals.entries()
   ) {
@@ -81,7 +81,7 @@ export function monitorSet(
   return inversion ? describeInversion(inversion, firstReads) : LINEARIZABLE;
 }
 
-function entryOf(element: string, adds: readonly Timed[]): Entry {
+function entryOf(element: string, adds: readonly TimedOperation[]): Entry {
   const { id, begin } = adds.reduce((a, b) => a.begin <= b.begin ? a : b);
   const firstToEnd = adds.reduce((a, b) => a.end <= b.end ? a : b);
   return { id, begin, end: firstToEnd.end, element, firstToEnd };

@@ -30,7 +30,7 @@ const VISITS = 7;
 const SETS = 8;
 
 /** A configuration in a mutable buffer that the search reuses. */
-export interface Draft {
+export interface DraftConfiguration {
   level: number;
   state: number;
   /**
@@ -87,7 +87,7 @@ export class Configurations {
     return 4 * (this.#size * this.#width + this.#table.length);
   }
 
-  draft(): Draft {
+  draft(): DraftConfiguration {
     return {
       level: 0,
       state: 0,
@@ -104,7 +104,7 @@ export class Configurations {
    * configuration
    * @returns the new ID, or {@linkcode NONE} if the configuration was not added
    */
-  add(draft: Draft, parent: number, choice: number): number {
+  add(draft: DraftConfiguration, parent: number, choice: number): number {
     const at = this.#slotOf(draft);
     const alike = this.#table[at] - 1; // `NONE` if there is none
     for (
@@ -149,9 +149,9 @@ export class Configurations {
     }
     return false;
   }
-  #scratch: Draft | undefined;
+  #scratch: DraftConfiguration | undefined;
 
-  read(id: number, draft: Draft): void {
+  read(id: number, draft: DraftConfiguration): void {
     const chunk = this.#chunks[id >> CHUNK_BITS];
     const start = (id & CHUNK_MASK) * this.#width;
     draft.level = chunk[start + LEVEL];
@@ -220,7 +220,7 @@ export class Configurations {
    * Returns the table slot of the records that are alike to `draft`, or the
    * empty slot where such records belong.
    */
-  #slotOf(draft: Draft): number {
+  #slotOf(draft: DraftConfiguration): number {
     const table = this.#table;
     const mask = table.length - 1;
     let at = this.#hash(draft) & mask;
@@ -230,7 +230,7 @@ export class Configurations {
     return at;
   }
 
-  #isAlike(id: number, { level, state, placed }: Draft): boolean {
+  #isAlike(id: number, { level, state, placed }: DraftConfiguration): boolean {
     const chunk = this.#chunks[id >> CHUNK_BITS];
     const start = (id & CHUNK_MASK) * this.#width;
     if (chunk[start + LEVEL] !== level) return false;
@@ -251,7 +251,7 @@ export class Configurations {
     return true;
   }
 
-  #hash({ level, state, placed }: Draft): number {
+  #hash({ level, state, placed }: DraftConfiguration): number {
     let hash = mix(mix(0, level), state);
     for (let i = 0; i < placed.length; i++) hash = mix(hash, placed[i]);
     hash ^= hash >>> 16;

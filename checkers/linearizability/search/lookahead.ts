@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Draft } from "./configurations.ts";
+import { type DraftConfiguration } from "./configurations.ts";
 import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
 
@@ -157,7 +157,7 @@ export class Lookahead {
    * Checks whether a required operation is already impossible in the initial
    * configuration.
    */
-  isHopelessFrom(draft: Draft): boolean {
+  isHopelessFrom(draft: DraftConfiguration): boolean {
     return this.#kinds.values().some(({ operation, isPossibleIfLost }) =>
       !isPossibleIfLost &&
       !this.#transitions.mayLeadTo(draft.state, operation) &&
@@ -169,7 +169,7 @@ export class Lookahead {
    * Checks whether leaving the state `left` has made a required operation
    * impossible.
    */
-  isHopeless(left: number, draft: Draft): boolean {
+  isHopeless(left: number, draft: DraftConfiguration): boolean {
     if (left === draft.state) return false;
     const { ends, ended } = this.#timeline;
     const now = ends[ended[draft.level]];
@@ -188,7 +188,7 @@ export class Lookahead {
    * enabled, because no interval that could produce a suitable state remains to
    * be linearized before that occurrence completes.
    */
-  #isCutOff(operation: number, draft: Draft): boolean {
+  #isCutOff(operation: number, draft: DraftConfiguration): boolean {
     const timeline = this.#timeline;
     const { ended = [] } = this.#kinds.get(operation) ?? {};
     const next = ended[this.#firstLeft(ended, draft)];
@@ -207,7 +207,7 @@ export class Lookahead {
    * Returns the index in `ended` of the first interval that is not yet
    * linearized.
    */
-  #firstLeft(ended: readonly number[], draft: Draft): number {
+  #firstLeft(ended: readonly number[], draft: DraftConfiguration): number {
     const { ends, ended: levels } = this.#timeline;
     const now = ends[levels[draft.level]];
     let from = firstWhere(ended, (id) => ends[id] >= now);

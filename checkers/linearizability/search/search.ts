@@ -35,7 +35,11 @@
 import { type Validity } from "../../result.ts";
 import { Agenda } from "./agenda.ts";
 import { add, has, remove } from "./bits.ts";
-import { Configurations, type Draft, NONE } from "./configurations.ts";
+import {
+  Configurations,
+  type DraftConfiguration,
+  NONE,
+} from "./configurations.ts";
 import { type Interval } from "../model.ts";
 import { Lookahead } from "./lookahead.ts";
 import { Timeline } from "./timeline.ts";
@@ -124,8 +128,8 @@ class Search {
   readonly #met: Int32Array;
   #moment = 0;
   readonly #choices: number[] = [];
-  readonly #node: Draft;
-  readonly #child: Draft;
+  readonly #node: DraftConfiguration;
+  readonly #child: DraftConfiguration;
 
   constructor(
     transitions: Transitions,
@@ -289,7 +293,7 @@ class Search {
    *
    * @param order a list to which the placed reads are appended
    */
-  #settle(draft: Draft, order?: number[]): void {
+  #settle(draft: DraftConfiguration, order?: number[]): void {
     const { placed } = draft;
     const { isRead, bits, operations, running, runningFrom, ended, levels } =
       this.#timeline;

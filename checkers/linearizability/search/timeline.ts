@@ -5,7 +5,7 @@
  * @module
  */
 import { has } from "./bits.ts";
-import { type Draft } from "./configurations.ts";
+import { type DraftConfiguration } from "./configurations.ts";
 import { type Interval } from "../model.ts";
 import { type Transitions } from "./transitions.ts";
 
@@ -126,7 +126,10 @@ export class Timeline {
   }
 
   /** Checks whether an interval is already linearized in a configuration. */
-  isPlaced(interval: number, { level, placed, used }: Draft): boolean {
+  isPlaced(
+    interval: number,
+    { level, placed, used }: DraftConfiguration,
+  ): boolean {
     const bit = this.bits[interval];
     if (this.ends[interval] === Infinity) return has(used, bit);
     const now = this.ends[this.ended[level]];

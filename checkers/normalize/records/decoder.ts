@@ -15,7 +15,7 @@ import {
   roleOfName,
   unitOfName,
 } from "../../formats/field_names.ts";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { isOpType, type OpType } from "../../history.ts";
 import { sameJson } from "@glomers/common";
 import { type Assumptions } from "../assumptions.ts";
@@ -27,7 +27,7 @@ import {
   type WordMeaning,
 } from "../outcome_words.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
-import { compoundKey, type Parts, type Signal } from "./parts.ts";
+import { compoundKey, type RecordParts, type Signal } from "./parts.ts";
 import { Recipes } from "./recipes.ts";
 
 const RULE = "field-names";
@@ -91,14 +91,14 @@ export class Decoder {
   readonly #recipes = new Recipes((name) => this.roleOf(name));
   readonly #mapping: Mapping;
   readonly #assumptions: Assumptions;
-  readonly #records: readonly Fields[];
+  readonly #records: readonly EventFields[];
   readonly #resultFields = new Map<string, boolean>();
 
   /** @param records the whole file, for the choices that apply to all of it */
   constructor(
     mapping: Mapping,
     assumptions: Assumptions,
-    records: readonly Fields[] = [],
+    records: readonly EventFields[] = [],
   ) {
     this.#records = records;
     this.#mapping = mapping;
@@ -111,9 +111,9 @@ export class Decoder {
    * @throws {MappingError} if two fields have the same role but different
    * values
    */
-  decode(record: Fields, line: number): Parts {
+  decode(record: EventFields, line: number): RecordParts {
     if (!this.#mapping.hasFields && this.#isStandard(record)) {
-      return record as Parts;
+      return record as RecordParts;
     }
     const kind = this.#recipes.kindOf(record);
     const known = kind?.decode(record);
@@ -137,8 +137,8 @@ export class Decoder {
    * Decodes a record that the workbench wrote. Only the standard fields are
    * interpreted, and all other fields are kept unchanged.
    */
-  decodeVerbatim(record: Fields): Parts {
-    if (this.#isStandard(record)) return record as Parts;
+  decodeVerbatim(record: EventFields): RecordParts {
+    if (this.#isStandard(record)) return record as RecordParts;
     const { type, process, f, value, time, index, error, ...kept } = record;
     return {
       type: isOpType(type) ? type : undefined,
@@ -154,7 +154,7 @@ export class Decoder {
   }
 
   /** Decodes a record that holds the arguments of an operation. */
-  decodeRequest(record: Fields, path: string, line: number): Parts {
+  decodeRequest(record: EventFields, path: string, line: number): RecordParts {
     const parts = this.#assemble(
       this.#nested(record, path, IN_REQUEST),
       record,
@@ -167,7 +167,7 @@ export class Decoder {
   }
 
   /** Decodes a record that holds a result, and perhaps an outcome. */
-  decodeResult(record: Fields, path: string, line: number): Parts {
+  decodeResult(record: EventFields, path: string, line: number): RecordParts {
     return this.#assemble(this.#nested(record, path, IN_RESULT), record, line);
   }
 
@@ -183,15 +183,15 @@ export class Decoder {
   #holdsResults(path: string): boolean {
     return this.#resultFields.getOrInsertComputed(path, () => {
       const names = path.split(".");
-      const hasResult = (record: Fields): boolean =>
+      const hasResult = (record: EventFields): boolean =>
         canOnlyBeResult(record[path] ?? names.reduce(fieldIn, record));
-      const hasDuration = (record: Fields): boolean =>
+      const hasDuration = (record: EventFields): boolean =>
         this.#fieldsOf(record, "").some(isUsableDuration);
       return this.#records.some(hasResult) && this.#records.some(hasDuration);
     });
   }
 
-  #isStandard(record: Fields): boolean {
+  #isStandard(record: EventFields): boolean {
     if (!isOpType(record.type)) return false;
     const known = this.#standardNames;
     let position = 0;
@@ -234,7 +234,7 @@ export class Decoder {
     return { role, claim };
   }
 
-  #fieldsOf(record: Fields, prefix: string): Field[] {
+  #fieldsOf(record: EventFields, prefix: string): Field[] {
     const fields: Field[] = [];
     for (const name in record) {
       const path = prefix + name;
@@ -256,7 +256,11 @@ export class Decoder {
    * Returns the fields of a nested record. These fields can have only the
    * `allowed` roles.
    */
-  #nested(record: Fields, path: string, allowed: ReadonlySet<string>): Field[] {
+  #nested(
+    record: EventFields,
+    path: string,
+    allowed: ReadonlySet<string>,
+  ): Field[] {
     const fields = this.#fieldsOf(record, `${path}.`);
     for (const field of fields) {
       if (field.claim === Claim.Mapped) continue;
@@ -335,10 +339,14 @@ export class Decoder {
     return this.#mapping.meaningOf(word, path, "status") ?? meaningOfWord(word);
   }
 
-  #assemble(fields: readonly Field[], source: Fields, line: number): Parts {
+  #assemble(
+    fields: readonly Field[],
+    source: EventFields,
+    line: number,
+  ): RecordParts {
     const names: Partial<Record<Role, string>> = {};
     const signals: Signal[] = [];
-    const parts: Mutable<Parts> = { source, names, signals };
+    const parts: Mutable<RecordParts> = { source, names, signals };
     for (const field of fields) {
       const { path, value } = field;
       const role = this.#isOutranked(field, fields, line)

@@ -9,15 +9,15 @@ import { type Assumptions } from "../assumptions.ts";
 import { UnmappedError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { disorderOf, sortByTime } from "./disorder.ts";
-import { fieldOf, type Parts } from "./parts.ts";
+import { fieldOf, type RecordParts } from "./parts.ts";
 import {
   DEFAULT_SPACING,
   type EventId,
   type FileEvents,
   isCompletion,
   operationOf,
+  type OrderedEvents,
   type RecordedOperation,
-  type Timeline,
 } from "./recording.ts";
 import { Times } from "./times.ts";
 
@@ -72,7 +72,7 @@ export function orderEvents(
   file: FileEvents,
   areLinesOrdered: boolean,
   log: Assumptions,
-): Timeline {
+): OrderedEvents {
   const { events, recordAt, lineAt } = file;
   const { times, count: timedCount } = readTimes(file, log);
   const indices = readIndices(events.length, recordAt, lineAt);
@@ -149,7 +149,7 @@ export function orderEvents(
 export function orderMergedEvents(
   file: FileEvents,
   log: Assumptions,
-): Timeline {
+): OrderedEvents {
   const { events, lineAt, processAt } = file;
   const { times } = readTimes(file, log);
   const untimed = times.findIndex(isNaN);
@@ -202,7 +202,7 @@ function readTimes(
 
 function readIndices(
   length: number,
-  recordAt: (position: number) => Parts,
+  recordAt: (position: number) => RecordParts,
   lineAt: (position: number) => number,
 ): Indices {
   let arePositions = true;

@@ -18,9 +18,9 @@ import { withKeyParts } from "./key_parts.ts";
 import { Pairing } from "./pairing.ts";
 import {
   DEFAULT_SPACING,
+  type OrderedEvents,
   type RecordedOperation,
   type Style,
-  type Timeline,
 } from "./recording.ts";
 import { sqlTextError } from "./sql_text.ts";
 import { withReply, writesObjects } from "./sql_replies.ts";
@@ -43,7 +43,7 @@ export interface Interpretation {
 }
 
 /** A history whose operations are paired and ordered. */
-export interface Recording {
+export interface InterpretedHistory {
   readonly file: Records;
   readonly interpretation: Interpretation;
   readonly mapping: Mapping;
@@ -51,7 +51,7 @@ export interface Recording {
   readonly operations: readonly Readonly<RecordedOperation>[];
   /** The statements that were grouped into the operations, if any. */
   readonly statements?: readonly Statement[];
-  readonly timeline: Timeline;
+  readonly timeline: OrderedEvents;
   readonly hasProcesses: boolean;
   /**
    * Whether the order of events from different processes reflects real time.
@@ -71,7 +71,7 @@ export interface Recording {
 export function interpret(
   file: Records,
   interpretation: Interpretation,
-): Recording {
+): InterpretedHistory {
   try {
     return interpretWithAdvice(file, interpretation);
   } catch (error) {
@@ -83,7 +83,7 @@ export function interpret(
 function interpretWithAdvice(
   file: Records,
   interpretation: Interpretation,
-): Recording {
+): InterpretedHistory {
   return withTestedAdvice(
     file,
     () => interpretRecords(file, interpretation),
@@ -112,7 +112,7 @@ export const withEntries = (
 function interpretRecords(
   file: Records,
   interpretation: Interpretation,
-): Recording {
+): InterpretedHistory {
   const { records, lines, format, parts: files } = file;
   if (records.length === 0 && !interpretation.isVerbatim) {
     throw new HistoryError("the file has no events");
@@ -156,7 +156,7 @@ function interpretRecords(
   pairing.end();
 
   const { style, operations, processes } = pairing;
-  const recording: Recording = {
+  const recording: InterpretedHistory = {
     file,
     interpretation,
     mapping,
@@ -177,7 +177,7 @@ function timelineOf(
   { style, operations, events }: Pairing,
   { format, parts }: Records,
   log: Assumptions,
-): Timeline {
+): OrderedEvents {
   switch (style) {
     case "events": {
       const file = inFileOrder(operations, events);

@@ -10,15 +10,15 @@ import { NEMESIS } from "../../history.ts";
 import { ReadingsError } from "../advice.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { isNothing } from "../values.ts";
-import { fieldOf, type Parts } from "./parts.ts";
+import { fieldOf, type RecordParts } from "./parts.ts";
 import {
   completionOf,
   type EventId,
   invocationOf,
   isCompletion,
   operationOf,
+  type OrderedEvents,
   type RecordedOperation,
-  type Timeline,
 } from "./recording.ts";
 import { endsOf, unusedFields } from "./suggestions.ts";
 import { Times } from "./times.ts";
@@ -40,7 +40,7 @@ const NEVER = 2 ** 63;
 export function orderIntervals(
   operations: readonly RecordedOperation[],
   log: Assumptions,
-): Timeline {
+): OrderedEvents {
   const times = readTimes(operations, log);
   const start = (position: number) => times[invocationOf(position)];
   const byStart = [...operations.keys()].sort((a, b) =>
@@ -81,7 +81,9 @@ export function orderIntervals(
  * Returns the role from which an operation's start is derived. With only an end
  * and a duration, the start is computed from the end.
  */
-function originOf({ start, time, duration }: Parts): "start" | "time" | "end" {
+function originOf(
+  { start, time, duration }: RecordParts,
+): "start" | "time" | "end" {
   if (!isNothing(start)) return "start";
   return isNothing(time) && !isNothing(duration) ? "end" : "time";
 }
@@ -146,7 +148,11 @@ function readTimes(
  * Returns an operation's end time, or undefined if the end time is missing or
  * is a sentinel that means that the operation never completed.
  */
-function endOf({ start, end }: Parts, line: number, log: Assumptions): unknown {
+function endOf(
+  { start, end }: RecordParts,
+  line: number,
+  log: Assumptions,
+): unknown {
   if (isNothing(end)) return undefined;
   const isNever = end === "" || asNumber(end) >= NEVER ||
     (end === 0 || end === -1) && asNumber(start) > end ||

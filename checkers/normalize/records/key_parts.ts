@@ -8,7 +8,7 @@ import { type Assumptions } from "../assumptions.ts";
 import { type Mapping } from "../mapping.ts";
 import { isBlank, isNothing } from "../values.ts";
 import { type Decoder } from "./decoder.ts";
-import { compoundKey, type Parts, unusedOf } from "./parts.ts";
+import { compoundKey, type RecordParts, unusedOf } from "./parts.ts";
 import { type RecordedOperation } from "./recording.ts";
 
 /** Adds the other parts to the keys that have a field of their own. */
@@ -34,7 +34,7 @@ export function withKeyParts(
   return operations.map((operation) => {
     if (!hasKey(operation)) return operation;
     const { request, response } = operation;
-    const extend = (parts: Parts): Parts => ({
+    const extend = (parts: RecordParts): RecordParts => ({
       ...parts,
       key: isBlank(parts.key)
         ? parts.key

@@ -21,7 +21,7 @@ import { type Assumptions } from "../assumptions.ts";
 import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { asWord, meaningOfWord } from "../outcome_words.ts";
 import { isNothing, isRecord, isScalar } from "../values.ts";
-import { fieldOf, type Parts, type Signal } from "./parts.ts";
+import { fieldOf, type RecordParts, type Signal } from "./parts.ts";
 import { Processes } from "./processes.ts";
 import {
   completionOf,
@@ -104,7 +104,7 @@ export class Pairing {
    * Adds a record, and throws a `HistoryError` if the record is inconsistent
    * with the earlier records.
    */
-  add(parts: Parts, line: number): void {
+  add(parts: RecordParts, line: number): void {
     if (parts.process === NEMESIS) {
       const position = this.#begin(NEMESIS, parts, line, parts);
       this.#events.add(completionOf(position));
@@ -149,9 +149,9 @@ export class Pairing {
 
   #begin(
     process: RecordedOperation["process"],
-    request: Parts,
+    request: RecordParts,
     line: number,
-    response?: Parts,
+    response?: RecordParts,
   ): number {
     const f = this.#functionOf(request, line);
     return this.#operations.add({
@@ -164,7 +164,7 @@ export class Pairing {
     });
   }
 
-  #invoke(process: number, parts: Parts, line: number): void {
+  #invoke(process: number, parts: RecordParts, line: number): void {
     if (this.#orphan !== undefined) throw this.#orphan;
     this.#style = "events";
     const position = this.#begin(process, parts, line);
@@ -187,7 +187,11 @@ export class Pairing {
     this.#events.add(invocationOf(position));
   }
 
-  #complete(recorded: number | undefined, parts: Parts, line: number): void {
+  #complete(
+    recorded: number | undefined,
+    parts: RecordParts,
+    line: number,
+  ): void {
     if (parts.type === undefined && !parts.signals?.length) {
       throw unclassifiable(parts, line);
     }
@@ -214,7 +218,7 @@ export class Pairing {
    * Adds a completion that has no matching invocation. Such a completion is
    * allowed only in a file that has no invocations at all.
    */
-  #addOrphan(process: number, parts: Parts, line: number): void {
+  #addOrphan(process: number, parts: RecordParts, line: number): void {
     if (this.#orphan === undefined) {
       const refusal = this.#refuseOrphan(process, parts, line);
       const lacksValue = parts.type === "ok" && parts.source === undefined &&
@@ -231,7 +235,11 @@ export class Pairing {
     this.#events.add(completionOf(position));
   }
 
-  #refuseOrphan(process: number, parts: Parts, line: number): HistoryError {
+  #refuseOrphan(
+    process: number,
+    parts: RecordParts,
+    line: number,
+  ): HistoryError {
     const unknown = parts.signals?.find((signal) => this.#isUnknown(signal));
     if (parts.type === undefined && unknown !== undefined) {
       const { field, value } = unknown;
@@ -277,7 +285,7 @@ export class Pairing {
    * For a completion without a process, finds the process of the only open
    * operation that it could belong to.
    */
-  #matchingProcess(parts: Parts, line: number): number {
+  #matchingProcess(parts: RecordParts, line: number): number {
     const f = isNothing(parts.f) ? undefined : this.#functionOf(parts, line);
     const matches = [...this.#open.values()]
       .map((position) => ({ position, ...this.#operations.at(position) }))
@@ -299,7 +307,7 @@ export class Pairing {
     return matches.at(0)?.position ?? this.#operations.length;
   }
 
-  #functionOf(parts: Parts, line: number): string {
+  #functionOf(parts: RecordParts, line: number): string {
     const { f } = parts;
     const word = isNothing(f) ? undefined : asWord(f);
     const mapped = word && this.#mapping.functionName(word);
@@ -337,7 +345,7 @@ export class Pairing {
 }
 
 export function isWholeOperation(
-  { type, start, end, duration, time }: Parts,
+  { type, start, end, duration, time }: RecordParts,
 ): boolean {
   if (type === "invoke") return false;
   return !isNothing(start) || !isNothing(end) && !isNothing(duration) ||

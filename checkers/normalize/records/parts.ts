@@ -5,7 +5,7 @@
  * @module
  */
 import { type Role } from "../../formats/field_names.ts";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { type ErrorMeaning } from "../database_meanings.ts";
 import { type OpType } from "../../history.ts";
 
@@ -25,7 +25,7 @@ export interface Signal {
  * The fields of a record by role. A record in the standard form already has
  * this shape and is used as it is.
  */
-export interface Parts {
+export interface RecordParts {
   /**
    * The event type. `return` means a completion whose outcome is given by other
    * fields.
@@ -54,26 +54,29 @@ export interface Parts {
   /** The field that supplied each role. */
   readonly names?: Readonly<Partial<Record<Role, string>>>;
   /** Fields without a role. */
-  readonly unused?: Fields;
+  readonly unused?: EventFields;
   /**
    * Fields that have no role but are either expected, such as `node`, or
    * explicitly ignored.
    */
-  readonly kept?: Fields;
+  readonly kept?: EventFields;
   /**
    * The original record from the file. This property is absent if the record
    * was already in the standard form.
    */
-  readonly source?: Fields;
+  readonly source?: EventFields;
 }
 
 /** Returns the name of the field that supplied a role. */
-export function fieldOf(parts: Parts, role: Role): string {
+export function fieldOf(parts: RecordParts, role: Role): string {
   return parts.names?.[role] ?? role;
 }
 
 /** Returns the fields without a role in either record of an operation. */
-export function unusedOf(request: Parts, response?: Parts): Fields | undefined {
+export function unusedOf(
+  request: RecordParts,
+  response?: RecordParts,
+): EventFields | undefined {
   if (!request.unused || !response?.unused || request === response) {
     return request.unused ?? response?.unused;
   }
@@ -87,7 +90,7 @@ export function unusedOf(request: Parts, response?: Parts): Fields | undefined {
 /** Returns a key with the cells of the named fields before it. */
 export function compoundKey(
   names: readonly string[],
-  fields: Fields | undefined,
+  fields: EventFields | undefined,
   key: unknown,
 ): unknown {
   const parts: unknown[] = names.map((name) => fields?.[name] ?? null);
@@ -102,7 +105,7 @@ export const NO_SIGNALS: readonly Signal[] = [];
  * Returns the fields of a record that indicate its outcome, whether or not the
  * record is in the standard form.
  */
-export function signalsOf(parts: Parts): readonly Signal[] {
+export function signalsOf(parts: RecordParts): readonly Signal[] {
   if (parts.source !== undefined) return parts.signals ?? NO_SIGNALS;
   const { error } = parts;
   return error === undefined

@@ -9,7 +9,7 @@ import { floatText } from "@glomers/common";
 import { type Assumptions } from "../assumptions.ts";
 import { MappingError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
-import { fieldOf, type Parts } from "./parts.ts";
+import { fieldOf, type RecordParts } from "./parts.ts";
 import { type RecordedOperation } from "./recording.ts";
 
 /**
@@ -25,7 +25,7 @@ export class Processes {
    */
   readonly #byName = new Map<string, number>();
   #highest = -1;
-  #first: { readonly parts: Parts; readonly line: number } | undefined;
+  #first: { readonly parts: RecordParts; readonly line: number } | undefined;
 
   /** Whether the records identify their processes. */
   get areRecorded(): boolean {
@@ -39,7 +39,7 @@ export class Processes {
    * @throws {HistoryError} if the process is malformed, or if only some records
    * have a process
    */
-  numberOf(parts: Parts, line: number): number | undefined {
+  numberOf(parts: RecordParts, line: number): number | undefined {
     const process = withoutFraction(parts.process);
     const isRecorded = !isNothing(process);
     this.#first ??= { parts, line };

@@ -6,8 +6,8 @@
  * @module
  */
 import { isTimeLike } from "../../formats/field_names.ts";
-import { type Fields } from "../../formats/format.ts";
-import { type Parts } from "./parts.ts";
+import { type EventFields } from "../../formats/format.ts";
+import { type RecordParts } from "./parts.ts";
 
 /** The roles that the decoder derives from a field's exact value. */
 const WORD_ROLES: readonly unknown[] =
@@ -29,25 +29,25 @@ interface NameNode {
   readonly isWord: boolean;
   /** Whether a text that is not a time names the function. */
   readonly isStart: boolean;
-  readonly kinds: Map<unknown, Kind>;
+  readonly kinds: Map<unknown, RecordKind>;
 }
 
 /** A kind of record, or the beginning of one. */
-export class Kind {
+export class RecordKind {
   readonly next: NameNode[] = [];
   /** A decoded record of this kind, if its roles apply to all the others. */
-  #example: Parts | undefined;
+  #example: RecordParts | undefined;
   #copies: readonly { role: string; name: string }[] = [];
 
   /** Keeps a decoded record as the example for all records of this kind. */
-  remember(parts: Parts): void {
+  remember(parts: RecordParts): void {
     this.#example = parts;
     this.#copies = Object.entries(parts.names ?? {})
       .map(([role, name]) => ({ role, name }));
   }
 
   /** Decodes a record like the example, or returns undefined without one. */
-  decode(record: Fields): Parts | undefined {
+  decode(record: EventFields): RecordParts | undefined {
     const example = this.#example;
     if (example === undefined) return undefined;
     const parts: Record<string, unknown> = { ...example };
@@ -60,14 +60,14 @@ export class Kind {
 }
 
 /** Returns the fields of a record that have the same names as `like`. */
-function valuesFrom(record: Fields, like: Fields): Fields {
+function valuesFrom(record: EventFields, like: EventFields): EventFields {
   const fields: Record<string, unknown> = { ...like };
   for (const name in like) fields[name] = record[name];
   return fields;
 }
 
 export class Recipes {
-  readonly #root = new Kind();
+  readonly #root = new RecordKind();
   #nodeCount = 0;
 
   /** @param roleOf returns the role that a field's name implies */
@@ -77,7 +77,7 @@ export class Recipes {
    * Returns the kind of a record, or undefined if the record has to be decoded
    * individually, for example because it contains other records.
    */
-  kindOf(record: Fields): Kind | undefined {
+  kindOf(record: EventFields): RecordKind | undefined {
     let kind = this.#root;
     for (const name in record) {
       const node = this.#nodeAfter(kind, name);
@@ -86,7 +86,7 @@ export class Recipes {
       let next = node.kinds.get(token);
       if (next === undefined) {
         if (!this.#reserveNode()) return undefined;
-        next = new Kind();
+        next = new RecordKind();
         node.kinds.set(token, next);
       }
       kind = next;
@@ -94,7 +94,7 @@ export class Recipes {
     return kind;
   }
 
-  #nodeAfter({ next }: Kind, name: string): NameNode | undefined {
+  #nodeAfter({ next }: RecordKind, name: string): NameNode | undefined {
     for (const node of next) if (node.name === name) return node;
     if (!this.#reserveNode()) return undefined;
     const role = this.roleOf(name);

@@ -7,7 +7,7 @@
 import { type NEMESIS } from "../../history.ts";
 import { type Report } from "../../observations/reports.ts";
 import { type TimedAccess } from "../../txn/statement_times.ts";
-import { type Parts } from "./parts.ts";
+import { type RecordParts } from "./parts.ts";
 
 /**
  * The way that a file records operations.
@@ -26,12 +26,12 @@ export interface RecordedOperation {
    * The record of the invocation. Unless the style is `events`, `request` and
    * `response` are the same record.
    */
-  readonly request: Parts;
+  readonly request: RecordParts;
   /**
    * The record of the completion, or undefined if the file ends before the
    * operation completes.
    */
-  response: Parts | undefined;
+  response: RecordParts | undefined;
   /** The line of the request. */
   readonly line: number;
   /** The line of the response. */
@@ -63,13 +63,13 @@ export const isCompletion = (event: EventId): boolean => (event & 1) === 1;
 export interface FileEvents {
   readonly events: readonly EventId[];
   /** Returns the event's record, of which only the time and index are read. */
-  recordAt(position: number): Parts;
+  recordAt(position: number): RecordParts;
   lineAt(position: number): number;
   processAt(position: number): RecordedOperation["process"];
 }
 
 /** The events of a history in their final order. */
-export interface Timeline {
+export interface OrderedEvents {
   readonly events: readonly EventId[];
   /** The time of each event, in ns. */
   readonly times: readonly number[];

@@ -16,7 +16,7 @@ import {
 } from "./sql_words.ts";
 
 /** The statements of one transaction. */
-export interface Group {
+export interface StatementGroup {
   readonly rows: Statement[];
   /** Whether BEGIN or a setting shows that the rows are not in autocommit mode. */
   readonly isBegun: boolean;
@@ -76,8 +76,8 @@ export function pendingAbort(
 export function groupSession(
   session: readonly Statement[],
   field: string,
-): Group[] {
-  const groups: Group[] = [];
+): StatementGroup[] {
+  const groups: StatementGroup[] = [];
   const unfinished = new Set<string>();
   const hasEndings = session.some(isEnding);
   let beginsImplicitly = false;
@@ -120,7 +120,7 @@ export function groupSession(
 
 /** Checks whether a statement belongs to the session's latest transaction. */
 function continues(
-  group: Group,
+  group: StatementGroup,
   row: Statement,
   id: string,
 ): boolean {
@@ -169,7 +169,7 @@ function continues(
  * follows an error or lacks the assigned ID may have run in autocommit mode.
  */
 export function isOneTransaction(
-  { rows, id, isBegun }: Group,
+  { rows, id, isBegun }: StatementGroup,
   field: string,
 ): boolean {
   if (!isBegun && (rows.length === 1 || isPlaceholder(id))) return false;

@@ -8,7 +8,7 @@ import { reportRoleOfName } from "../../formats/field_names.ts";
 import { unknownField } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
-import { fieldOf, type Parts } from "./parts.ts";
+import { fieldOf, type RecordParts } from "./parts.ts";
 import { valueOf } from "./sql_transaction.ts";
 import { accessesData, type Statement } from "./sql_words.ts";
 import { unusedFields } from "./suggestions.ts";
@@ -17,11 +17,11 @@ const WRITE = /^(insert|update|upsert)$/i;
 /** The words with which the first statement of a log usually begins. */
 const FIRST_WORD = /^(begin|start|select|insert|update|upsert)\b/i;
 
-const filledFields = (parts: Parts): string[] =>
+const filledFields = (parts: RecordParts): string[] =>
   unusedFields(parts, (cell) => !isNothing(cell));
 
 /** Asks for a statement's own columns before any other could be taken for a time. */
-export function requireColumns(parts: Parts, line: number): void {
+export function requireColumns(parts: RecordParts, line: number): void {
   const { f, key, value, input } = parts;
   const verbs = unusedFields(
     parts,

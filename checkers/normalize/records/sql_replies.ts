@@ -4,17 +4,17 @@
  * @module
  */
 import { fold } from "../../formats/field_names.ts";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { Assumptions } from "../assumptions.ts";
 import { type Mapping } from "../mapping.ts";
 import { isNothing, isRecord } from "../values.ts";
 import { Decoder } from "./decoder.ts";
-import { fieldOf, type Parts, signalsOf } from "./parts.ts";
+import { fieldOf, type RecordParts, signalsOf } from "./parts.ts";
 import { READ } from "./sql_words.ts";
 
 /** Checks whether statements write objects, which results may then be too. */
 export function writesObjects(
-  records: readonly Fields[],
+  records: readonly EventFields[],
   lines: ArrayLike<number>,
   mapping: Mapping,
 ): boolean {
@@ -28,11 +28,11 @@ export function writesObjects(
 
 /** Replaces a statement's reply object with its fields. */
 export function withReply(
-  parts: Parts,
-  output: Fields,
+  parts: RecordParts,
+  output: EventFields,
   decoder: Decoder,
   line: number,
-): Parts {
+): RecordParts {
   const reply = decoder.decodeResult(output, fieldOf(parts, "output"), line);
   const role = reply.value === undefined ? "output" : "value";
   const unused = { ...parts.unused, ...reply.unused };

@@ -14,7 +14,7 @@ import { type Assumptions } from "../assumptions.ts";
 import { asFlags } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { isListOfSteps } from "./pairing.ts";
-import { type Parts } from "./parts.ts";
+import { type RecordParts } from "./parts.ts";
 import {
   completionOf,
   invocationOf,
@@ -35,7 +35,7 @@ import {
 const NO_ROWS = "A statement that changed no rows is not read as a write.";
 
 /** The operation that a transaction's statements form. */
-export interface Transaction extends RecordedOperation {
+export interface SqlTransaction extends RecordedOperation {
   /** The position of its last statement. */
   readonly position: number;
 }
@@ -50,7 +50,7 @@ export function transactionOf(
     times: Float64Array | undefined;
     reports: ReadonlyMap<Statement, Report>;
   },
-): Transaction {
+): SqlTransaction {
   const [{ line, request: opening }] = rows;
   const last = rows[rows.length - 1];
   const effective = rows.filter((row) => !reports.get(row)?.isRefused);
@@ -68,7 +68,7 @@ export function transactionOf(
     accessesData(row) && (hasFailed || row.outcome === "ok" ||
       row.outcome !== "fail" && (type === "info" || last.outcome !== "ok"))
   );
-  const contents: Parts = {
+  const contents: RecordParts = {
     f: "txn",
     key: undefined,
     input: undefined,
@@ -186,7 +186,7 @@ function findDoubt(rows: readonly Statement[]): Statement | undefined {
 function afterCommit(
   rows: readonly Statement[],
   commits: Commits,
-): Parts["type"] {
+): RecordParts["type"] {
   const unclear = rows.find(({ outcome, kind }) =>
     outcome === "unclear" && kind !== "begin"
   );
@@ -199,8 +199,8 @@ function afterCommit(
 function withoutCommit(
   rows: readonly Statement[],
   last: Statement,
-  implied: Parts["type"],
-): Parts["type"] {
+  implied: RecordParts["type"],
+): RecordParts["type"] {
   const stray = rows.find((row, i) =>
     i > 0 && isSuccessfulAccess(row) && isAbort(rows[i - 1])
   );
@@ -234,7 +234,7 @@ function unknownOutcome({ responseLine }: Statement): HistoryError {
 /** Returns the value that a statement with a key read or wrote. */
 export function valueOf(
   { kind, request }: Statement,
-  response?: Parts,
+  response?: RecordParts,
 ): unknown {
   // PostgreSQL's command tag counts the rows, so it is not the value.
   const isTag = /^SELECT \d+$/.test(`${response?.output}`);
@@ -248,7 +248,7 @@ export function valueOf(
 }
 
 /** Returns a statement's steps, with the results in `response` if it is given. */
-function stepsOf(row: Statement, response?: Parts): readonly unknown[] {
+function stepsOf(row: Statement, response?: RecordParts): readonly unknown[] {
   const { request, line } = row;
   const isRead = row.kind === "read";
   const f = isRead ? "r" : row.f.replace(/^(upsert|replace|merge)$/i, "w");

@@ -10,9 +10,9 @@ import { type Assumptions } from "../assumptions.ts";
 import { SQL_ERRORS, statedMeaning } from "../database_meanings.ts";
 import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
-import { evidenceOf, type Reading } from "../signals.ts";
+import { evidenceOf, type SignalReading } from "../signals.ts";
 import { isNothing } from "../values.ts";
-import { type Parts, type Signal, signalsOf } from "./parts.ts";
+import { type RecordParts, type Signal, signalsOf } from "./parts.ts";
 import { type RecordedOperation } from "./recording.ts";
 
 /** The patterns of folded statements. A group captures a savepoint's name. */
@@ -101,7 +101,7 @@ function outcomeOf(
   const evidence = signalsOf(response)
     .flatMap((signal) => evidenceOf(signal, f, mapping) ?? [])
     .filter(({ reading, value }) => reading !== "unknown" || value !== 0);
-  const has = (...readings: Reading[]): boolean =>
+  const has = (...readings: SignalReading[]): boolean =>
     evidence.some(({ reading }) => readings.includes(reading));
   if (evidence.every(({ reading }) => reading === "ok")) return "ok";
   if (has("info", "lost-reply")) return "info";
@@ -140,11 +140,11 @@ const SUCCESS = /^(00000|SQLITE_(OK|DONE|ROW))$/;
 
 /** Translates the SQL codes of a completion, unless `--map` contradicts them. */
 export function withSqlOutcome(
-  parts: Parts,
+  parts: RecordParts,
   line: number,
   mapping: Mapping,
   log: Assumptions,
-): Parts {
+): RecordParts {
   if (parts.type === "invoke" || parts.type === "info") return parts;
   const unused = { ...parts.unused };
   const signals = [...signalsOf(parts)];

@@ -12,18 +12,17 @@ import { statedMeaning } from "../database_meanings.ts";
 import { type Mapping, UnmappedError } from "../mapping.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { isWholeOperation } from "./pairing.ts";
-import { type Parts, signalsOf } from "./parts.ts";
+import { type RecordParts, signalsOf } from "./parts.ts";
 import {
   completionOf,
   type EventId,
   invocationOf,
   isCompletion,
   operationOf,
+  type OrderedEvents,
   type RecordedOperation,
-  type Timeline,
 } from "./recording.ts";
 import {
-  type Group,
   groupSession,
   idOf,
   isAbort,
@@ -31,17 +30,18 @@ import {
   isOneTransaction,
   isPlaceholder,
   pendingAbort,
+  type StatementGroup,
 } from "./sessions.ts";
 import { requireColumns, requireValues } from "./sql_columns.ts";
 import { Commits, reportRemainder } from "./sql_errors.ts";
-import { type Transaction, transactionOf } from "./sql_transaction.ts";
+import { type SqlTransaction, transactionOf } from "./sql_transaction.ts";
 import { accessesData, parseStatement, type Statement } from "./sql_words.ts";
 import { missingInterval } from "./suggestions.ts";
 
 /** Operations that are paired and ordered. */
 interface Ordered {
   readonly operations: readonly RecordedOperation[];
-  readonly timeline: Timeline;
+  readonly timeline: OrderedEvents;
 }
 
 interface Statements extends Ordered {
@@ -84,10 +84,10 @@ export function requireGrouping(mapping: Mapping): void {
  * single timestamp does not bound the statement, so it gives no real-time order.
  */
 export function asStatement(
-  parts: Parts,
+  parts: RecordParts,
   line: number,
   log: Assumptions,
-): Parts {
+): RecordParts {
   requireColumns(parts, line);
   const hasOutcome = parts.type !== undefined || signalsOf(parts).length > 0;
   if (
@@ -160,7 +160,7 @@ function readTransactions(
   { hasProcesses, hasRealTime, mapping, timeline, operations }: Statements,
   field: string,
   log: Assumptions,
-): Map<Statement, Transaction> {
+): Map<Statement, SqlTransaction> {
   const lacksId = (row: Statement): boolean => idOf(row, field) === "";
   const hasBegins = all.some(({ kind }) => kind === "begin");
   const logsCommits = all.some(({ kind }) => kind === "commit");
@@ -193,7 +193,9 @@ function readTransactions(
     "autocommit",
     ["ok", "fail"],
   );
-  const isAutocommit = ({ rows, id, isBegun, isRemainder }: Group): boolean =>
+  const isAutocommit = (
+    { rows, id, isBegun, isRemainder }: StatementGroup,
+  ): boolean =>
     isRemainder
       ? resumesAutocommit === "ok"
       : !isBegun && !rows.some(isEnding) &&
@@ -222,7 +224,7 @@ function readTransactions(
     mapping,
     log,
   });
-  const transactions = new Map<Statement, Transaction>();
+  const transactions = new Map<Statement, SqlTransaction>();
   const unplaced: Statement[] = [];
   for (const groups of sessions) {
     for (const [i, group] of groups.entries()) {

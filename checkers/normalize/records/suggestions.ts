@@ -21,7 +21,7 @@ import {
 } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
 import { asWord, meaningOfWord } from "../outcome_words.ts";
-import { fieldOf, type Parts } from "./parts.ts";
+import { fieldOf, type RecordParts } from "./parts.ts";
 
 const UNCLASSIFIABLE =
   "the record has neither an event type (invoke, ok, fail " +
@@ -38,7 +38,7 @@ const UNTESTABLE_ROLES: readonly string[] = ["f", "key", "process"];
  * predicate.
  */
 export function unusedFields(
-  { unused = {} }: Parts,
+  { unused = {} }: RecordParts,
   test: (value: unknown) => boolean,
 ): string[] {
   return Object.keys(unused).filter((name) => test(unused[name]));
@@ -64,7 +64,7 @@ export function missingField(
 }
 
 /** Returns the error for a record that is neither an event nor an operation. */
-export function unclassifiable(parts: Parts, line: number): HistoryError {
+export function unclassifiable(parts: RecordParts, line: number): HistoryError {
   const types = unusedFields(
     parts,
     (value) => typeof value === "string" || typeof value === "boolean",
@@ -82,7 +82,7 @@ export function unclassifiable(parts: Parts, line: number): HistoryError {
 
 /** Returns an error if unrecognized fields could hold a start and an end. */
 export function missingInterval(
-  parts: Parts,
+  parts: RecordParts,
   line: number,
 ): HistoryError | undefined {
   // A number far below the timestamp, such as a count of attempts, is no time.
@@ -101,7 +101,7 @@ export function missingInterval(
 }
 
 /** Returns the readings that give a record a start and an end. */
-function intervalsOf(parts: Parts): Reading[] {
+function intervalsOf(parts: RecordParts): Reading[] {
   const times = unusedFields(parts, isTimeLike).filter(mayNameTime);
   const starts = times.filter((name) => !isDuration(name));
   if (parts.end !== undefined) {

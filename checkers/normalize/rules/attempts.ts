@@ -4,9 +4,9 @@
  * @module
  */
 import { canonicalJson, sameJson } from "@glomers/common";
-import { type Assume, type Context, type Rule } from "../operation.ts";
+import { type Assume, type Rule, type RuleContext } from "../operation.ts";
 import { completionOf, invocationOf } from "../records/recording.ts";
-import { possibleCommits, type Step, stepsIn } from "./steps.ts";
+import { possibleCommits, stepsIn, type TransactionStep } from "./steps.ts";
 
 /** A value that a failed transaction wrote to a key. */
 interface FailedWrite {
@@ -36,7 +36,7 @@ function find(
   return writes.get(identityOf(key))?.get(identityOf(value));
 }
 
-function isWrite(step: Step): boolean {
+function isWrite(step: TransactionStep): boolean {
   return Array.isArray(step) && step[0] !== "r" && (step[2] ?? null) !== null;
 }
 
@@ -64,7 +64,7 @@ export const attempts: Rule = {
   },
 };
 
-function removeRepeatedWrites(context: Context, assume: Assume): void {
+function removeRepeatedWrites(context: RuleContext, assume: Assume): void {
   const failed = context.operations.filter(({ outcome }) => outcome === "fail");
   const writes: FailedWrites = new Map();
   for (const { argument, position } of failed) {
@@ -97,7 +97,7 @@ function removeRepeatedWrites(context: Context, assume: Assume): void {
 }
 
 /** Finds the retry of each write, and returns whether there is any. */
-function markRetries(writes: FailedWrites, context: Context): boolean {
+function markRetries(writes: FailedWrites, context: RuleContext): boolean {
   let hasRetries = false;
   for (const { position, steps } of possibleCommits(context)) {
     for (const step of steps) {
@@ -114,7 +114,7 @@ function markRetries(writes: FailedWrites, context: Context): boolean {
  * Finds the reads that a retry cannot explain. A level that ignores real time
  * would order such a read after the retry, so the failed write must remain.
  */
-function markEarlyReads(writes: FailedWrites, context: Context): void {
+function markEarlyReads(writes: FailedWrites, context: RuleContext): void {
   const { operations, timeline, hasRealTime } = context.recording;
   const ranks = new Int32Array(2 * operations.length);
   for (const [rank, event] of timeline.events.entries()) ranks[event] = rank;

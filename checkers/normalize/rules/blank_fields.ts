@@ -9,12 +9,12 @@ import { show } from "../../formats/format.ts";
 import { sameJson } from "@glomers/common";
 import { asFlags, UnmappedError } from "../mapping.ts";
 import {
-  type Context,
   lineOf,
-  type Operation,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
-import { fieldOf, type Parts } from "../records/parts.ts";
+import { fieldOf, type RecordParts } from "../records/parts.ts";
 import { isNothing, isZeroValue } from "../values.ts";
 
 const DATA_ROLES = ["value", "input", "output", "from", "to"] as const;
@@ -25,7 +25,7 @@ type CheckedRole = typeof DATA_ROLES[number] | typeof LABEL_ROLES[number];
 
 /** A value that a blank field keeps from being used. */
 interface Displaced {
-  readonly operation: Operation;
+  readonly operation: RuleOperation;
   readonly field: string;
   readonly value: unknown;
 }
@@ -51,10 +51,10 @@ export const blankFields: Rule = {
  * role
  */
 function refuseDisplacement(
-  operations: readonly Operation[],
+  operations: readonly RuleOperation[],
   role: CheckedRole,
   noun: string,
-  context: Context,
+  context: RuleContext,
 ): void {
   const blank = blankField(operations, role);
   if (blank === undefined || context.mapping.roleOf(blank) !== undefined) {
@@ -86,7 +86,7 @@ function refuseDisplacement(
  * of them. Other operations may take the role from another field.
  */
 function blankField(
-  operations: readonly Operation[],
+  operations: readonly RuleOperation[],
   role: CheckedRole,
 ): string | undefined {
   const blank = new Set<string>();
@@ -102,9 +102,9 @@ function blankField(
 }
 
 function displacedIn(
-  operation: Operation,
+  operation: RuleOperation,
   role: CheckedRole,
-  { decoder }: Context,
+  { decoder }: RuleContext,
 ): Displaced[] {
   const { request, response = request } = operation.recorded;
   const hasRole = (field: string) => {
@@ -115,7 +115,7 @@ function displacedIn(
   const displaced = Object.entries(operation.unused ?? {})
     .filter(([field]) => hasRole(field))
     .map(([field, value]) => ({ operation, field, value }));
-  const add = (parts: Parts, rival: CheckedRole) => {
+  const add = (parts: RecordParts, rival: CheckedRole) => {
     const value = parts[rival];
     if (isNothing(value)) return;
     displaced.push({ operation, field: fieldOf(parts, rival), value });

@@ -8,7 +8,7 @@
  */
 import { nameInPath } from "../../formats/field_names.ts";
 import { unknownMeaning } from "../advice.ts";
-import { type Context, lineOf, type Operation } from "../operation.ts";
+import { lineOf, type RuleContext, type RuleOperation } from "../operation.ts";
 
 /** The use of one flag in a history. */
 export interface FlagUse {
@@ -25,7 +25,7 @@ export interface FlagUse {
 
 /** Surveys each flag that is `false` in some operation. */
 export function flagUses(
-  operations: readonly Operation[],
+  operations: readonly RuleOperation[],
 ): ReadonlyMap<string, FlagUse> {
   const uses = new Map<string, FlagUse>();
   for (const { signals } of operations) {
@@ -37,7 +37,7 @@ export function flagUses(
   return uses;
 }
 
-function survey(operations: readonly Operation[], field: string): FlagUse {
+function survey(operations: readonly RuleOperation[], field: string): FlagUse {
   const alwaysFalse = new Set<string>();
   const varying = new Set<string>();
   const queries = new Set<string>();
@@ -66,7 +66,7 @@ function survey(operations: readonly Operation[], field: string): FlagUse {
  * @throws {HistoryError} unless a `--map` entry gives that `null` a meaning
  */
 export function addOmittedFlags(
-  { operations, mapping, isChecked }: Context,
+  { operations, mapping, isChecked }: RuleContext,
 ): void {
   if (!isChecked) return;
   const flagOf = new Map<string, string>();

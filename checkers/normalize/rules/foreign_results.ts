@@ -7,7 +7,7 @@
  */
 import { show } from "../../formats/format.ts";
 import { isInteger } from "@glomers/common";
-import { type Operation, refusal } from "../operation.ts";
+import { refusal, type RuleOperation } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 
 /**
@@ -21,8 +21,10 @@ const MIN_RESULTS = 2;
  * Throws a `HistoryError` if only integers are written but no read returns an
  * integer.
  */
-export function refuseForeignResults(operations: readonly Operation[]): void {
-  const reads: Operation[] = [];
+export function refuseForeignResults(
+  operations: readonly RuleOperation[],
+): void {
+  const reads: RuleOperation[] = [];
   let hasWrites = false;
   for (const operation of operations) {
     const { schema, outcome, argument, result } = operation;

@@ -8,7 +8,11 @@ import { fold } from "../../formats/field_names.ts";
 import { type HistoryError } from "../../formats/format.ts";
 import { unknownFunction } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
-import { type Context, type Operation, type Rule } from "../operation.ts";
+import {
+  type Rule,
+  type RuleContext,
+  type RuleOperation,
+} from "../operation.ts";
 import { isListOfSteps } from "../records/pairing.ts";
 import { examplesOf, type Schema } from "../schema.ts";
 import { isNothing } from "../values.ts";
@@ -27,8 +31,8 @@ export const functionNames: Rule = {
   apply(context, assume) {
     const { operations: declared } = context.schema;
     const names = namesOf(context.schema);
-    const aliasesUsed = new Map<string, Operation>();
-    const unknown = new Map<string, Operation>();
+    const aliasesUsed = new Map<string, RuleOperation>();
+    const unknown = new Map<string, RuleOperation>();
     for (const operation of context.operations) {
       const { f, recorded: { request } } = operation;
       const isDeclared = Object.hasOwn(declared, f);
@@ -74,7 +78,7 @@ export function namesOf({ operations }: Schema): ReadonlyMap<string, string> {
   return new Map([...aliases, ...standardNames]);
 }
 
-function refuseOpposites(used: ReadonlyMap<string, Operation>): void {
+function refuseOpposites(used: ReadonlyMap<string, RuleOperation>): void {
   for (const pair of OPPOSITES) {
     const [left, right] = pair.map((alias) => used.get(alias));
     if (left === undefined || right === undefined) continue;
@@ -89,8 +93,8 @@ function refuseOpposites(used: ReadonlyMap<string, Operation>): void {
 }
 
 function refuseUnknown(
-  unknown: ReadonlyMap<string, Operation>,
-  { modelName, schema }: Context,
+  unknown: ReadonlyMap<string, RuleOperation>,
+  { modelName, schema }: RuleContext,
 ): HistoryError {
   const names = [...unknown.keys()].slice(0, MAX_LISTED);
   const [first] = unknown.values();

@@ -11,10 +11,10 @@ import { MappingError } from "../mapping.ts";
 import {
   addUnused,
   type Assume,
-  type Context,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { fieldOf } from "../records/parts.ts";
 import { isCompareAndSet } from "../schema.ts";
@@ -54,7 +54,7 @@ export const keys: Rule = {
   },
 };
 
-function canHaveKey({ schema: { kind } }: Operation): boolean {
+function canHaveKey({ schema: { kind } }: RuleOperation): boolean {
   return kind === "query" || kind === "update" || kind === "deletion";
 }
 
@@ -62,7 +62,7 @@ function canHaveKey({ schema: { kind } }: Operation): boolean {
  * Moves an operation's key to its unused fields, where it is judged like any
  * other. This applies if the model or the operation does not take a key.
  */
-function disownKey(operation: Operation): void {
+function disownKey(operation: RuleOperation): void {
   const { key, recorded: { request } } = operation;
   if (key === undefined) return;
   addUnused(operation, { [fieldOf(request, "key")]: key });
@@ -75,7 +75,7 @@ function disownKey(operation: Operation): void {
  */
 function splitKey(
   value: unknown,
-  { schema }: Operation,
+  { schema }: RuleOperation,
 ): readonly [key: unknown, value: unknown] | undefined {
   if (!Array.isArray(value) || isNothing(value[0])) return undefined;
   const isCas = isCompareAndSet(schema);
@@ -88,7 +88,7 @@ function splitKey(
  * Splits an operation's result into `[key, result]`, or returns undefined if
  * the result does not have that shape.
  */
-function splitResult(operation: Operation): ReturnType<typeof splitKey> {
+function splitResult(operation: RuleOperation): ReturnType<typeof splitKey> {
   const { schema, result } = operation;
   if (schema.kind !== "query") {
     return splitKey(result, operation) ?? (isPair(result) ? result : undefined);
@@ -100,7 +100,7 @@ function splitResult(operation: Operation): ReturnType<typeof splitKey> {
 }
 
 /** Checks whether an argument can only be interpreted as `[key, value]`. */
-function provesKeys(operation: Operation): boolean {
+function provesKeys(operation: RuleOperation): boolean {
   const { schema, argument } = operation;
   const pair = splitKey(argument, operation);
   if (pair === undefined) return false;
@@ -111,13 +111,13 @@ function provesKeys(operation: Operation): boolean {
 }
 
 function areKeysInValues(
-  operations: readonly Operation[],
-  { schema, mapping, style, log }: Context,
+  operations: readonly RuleOperation[],
+  { schema, mapping, style, log }: RuleContext,
   assume: Assume,
 ): boolean {
   if (mapping.keyPlace !== undefined) return mapping.keyPlace !== "none";
   if (schema.keys === "required" || schema.keys === "inside") return true;
-  const isUpdate = ({ schema }: Operation) => schema.kind === "update";
+  const isUpdate = ({ schema }: RuleOperation) => schema.kind === "update";
   const updates = operations.filter((operation) =>
     isUpdate(operation) && !isNothing(operation.argument)
   );
@@ -129,7 +129,7 @@ function areKeysInValues(
   if (updates.some(provesKeys)) return true;
 
   const hasUpdates = updates.length > 0;
-  const namesKey = ({ argument, recorded: { request } }: Operation) =>
+  const namesKey = ({ argument, recorded: { request } }: RuleOperation) =>
     isScalar(argument) && (hasUpdates || !isZeroValue(request.input));
   if (queries.length > 0 && queries.every(namesKey)) {
     assume(`The argument of ${withArticle(queries[0].f)} is its key.`);
@@ -159,7 +159,7 @@ function areKeysInValues(
   return areInvocationsSilent;
 }
 
-function hasKeyInValue(operation: Operation): boolean {
+function hasKeyInValue(operation: RuleOperation): boolean {
   const { schema, argument } = operation;
   const pair = schema.kind === "query" && isNothing(argument)
     ? splitResult(operation)
@@ -167,7 +167,7 @@ function hasKeyInValue(operation: Operation): boolean {
   return isScalar(pair?.[0]);
 }
 
-function takeKeyFromValue(operation: Operation): void {
+function takeKeyFromValue(operation: RuleOperation): void {
   const { schema, argument } = operation;
   const pair = splitKey(argument, operation);
   if (pair !== undefined) {
@@ -191,7 +191,7 @@ function takeKeyFromValue(operation: Operation): void {
  * Removes the key from an operation's argument and result if they repeat the
  * value of its key field.
  */
-function removeRepeatedKey(operation: Operation): void {
+function removeRepeatedKey(operation: RuleOperation): void {
   const { key, schema, argument } = operation;
   const pair = splitKey(argument, operation);
   // A pair of two integers could be data that happens to start with the key.
@@ -203,7 +203,7 @@ function removeRepeatedKey(operation: Operation): void {
   if (!isZeroValue(operation.argument)) refuseArgument(operation);
 }
 
-function removeKeyFromResult(operation: Operation): void {
+function removeKeyFromResult(operation: RuleOperation): void {
   const pair = splitResult(operation);
   if (pair !== undefined && sameJson(pair[0], operation.key)) {
     operation.result = pair[1];
@@ -211,7 +211,10 @@ function removeKeyFromResult(operation: Operation): void {
 }
 
 /** Rejects a query whose argument cannot be interpreted as a key. */
-function refuseUnusedArgument(operation: Operation, { style }: Context): void {
+function refuseUnusedArgument(
+  operation: RuleOperation,
+  { style }: RuleContext,
+): void {
   const { schema, argument, recorded: { request } } = operation;
   if (schema.kind === "update" || isZeroValue(argument)) return;
   // Some test programs copy the result of a read into its invocation event.
@@ -219,7 +222,7 @@ function refuseUnusedArgument(operation: Operation, { style }: Context): void {
   if (!isCopy || schema.kind === "deletion") refuseArgument(operation);
 }
 
-function refuseArgument(operation: Operation): void {
+function refuseArgument(operation: RuleOperation): void {
   const { f, argument, result, recorded: { request, response, line } } =
     operation;
   const isCopy = request !== response && request.input === undefined &&
@@ -249,8 +252,8 @@ function refuseArgument(operation: Operation): void {
  * of several different locks.
  */
 function noteAmbiguousLockNames(
-  operations: readonly Operation[],
-  { log }: Context,
+  operations: readonly RuleOperation[],
+  { log }: RuleContext,
 ): void {
   const named = operations.filter(({ schema, argument }) =>
     schema.kind === "update" && schema.argument === "holder" &&

@@ -10,10 +10,10 @@ import { attachObservations } from "../../observations/attach.ts";
 import { ANY_WORD } from "../mapping.ts";
 import {
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { asWord } from "../outcome_words.ts";
 import { isNothing, isZeroValue } from "../values.ts";
@@ -30,7 +30,7 @@ export const observations: Rule = {
   },
 };
 
-function readDeletions(context: Context, assume: Assume): void {
+function readDeletions(context: RuleContext, assume: Assume): void {
   const { operations } = context;
   if (!operations.some(({ schema }) => schema.kind === "deletion")) return;
   // A value that writes return as well may only be an acknowledgment.
@@ -55,9 +55,9 @@ function readDeletions(context: Context, assume: Assume): void {
 
 /** Leaves a result on the deletion only if it removed a value. */
 function readDeletion(
-  operation: Operation,
+  operation: RuleOperation,
   ofWrites: ReadonlySet<unknown>,
-  { mapping, log }: Context,
+  { mapping, log }: RuleContext,
   assume: Assume,
 ): void {
   const { f, argument, result, resultFrom } = operation;
@@ -103,7 +103,7 @@ function readDeletion(
  * Returns whether the outcome fields say that the key existed, if they do. A
  * flag that is true takes precedence, because one that is false may be unset.
  */
-function reportInSignals(operation: Operation): boolean | undefined {
+function reportInSignals(operation: RuleOperation): boolean | undefined {
   let report: boolean | undefined;
   for (const signal of operation.signals) {
     const { role, value } = signal;

@@ -10,14 +10,14 @@ import { asFlags, MappingError } from "../mapping.ts";
 import {
   addUnused,
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { meaningOfWord } from "../outcome_words.ts";
-import { fieldOf, type Parts } from "../records/parts.ts";
+import { fieldOf, type RecordParts } from "../records/parts.ts";
 import { hasPlaceholder, isNothing, isRecord, isZeroValue } from "../values.ts";
 
 export const operands: Rule = {
@@ -52,15 +52,15 @@ export const operands: Rule = {
  * `{key: "x"}`. At least one operation must be a query. A query takes no
  * argument except a key, so its record cannot be ordinary data.
  */
-function haveKeyFieldsInValues({ operations, decoder }: Context): boolean {
-  const hasKeyField = ({ recorded: { request: { value } } }: Operation) =>
+function haveKeyFieldsInValues({ operations, decoder }: RuleContext): boolean {
+  const hasKeyField = ({ recorded: { request: { value } } }: RuleOperation) =>
     isRecord(value) &&
     Object.keys(value).some((name) => decoder.roleOf(name) === "key");
   return operations.every(hasKeyField) &&
     operations.some(({ schema }) => schema.kind === "query");
 }
 
-function readEvents(operation: Operation, request: Parts): void {
+function readEvents(operation: RuleOperation, request: RecordParts): void {
   const { response } = operation.recorded;
   const { input } = request;
   operation.argument = firstGiven(request.value, input);
@@ -86,7 +86,7 @@ function readEvents(operation: Operation, request: Parts): void {
  * Returns the written values that look like outcomes, such as "pending", if
  * queries return their data in the output field and never in the value field.
  */
-function wordsStoredAsData({ operations }: Context): ReadonlySet<unknown> {
+function wordsStoredAsData({ operations }: RuleContext): ReadonlySet<unknown> {
   const words = new Set<unknown>();
   let returnsData = false;
   for (const { schema, recorded: { request } } of operations) {
@@ -100,8 +100,8 @@ function wordsStoredAsData({ operations }: Context): ReadonlySet<unknown> {
 }
 
 function readWholeRecord(
-  operation: Operation,
-  record: Parts,
+  operation: RuleOperation,
+  record: RecordParts,
   isData: (word: unknown) => boolean,
 ): void {
   const { input, value } = record;
@@ -125,7 +125,10 @@ function readWholeRecord(
 }
 
 /** Interprets a completion that has both a value field and an output field. */
-function readValueAndOutput(operation: Operation, response: Parts): void {
+function readValueAndOutput(
+  operation: RuleOperation,
+  response: RecordParts,
+): void {
   const { value, output } = response;
   const field = fieldOf(response, "output");
   if (operation.schema.kind === "update" || isRecord(output)) {
@@ -149,12 +152,12 @@ function readValueAndOutput(operation: Operation, response: Parts): void {
   }
 }
 
-function setOutput(operation: Operation, output: unknown): void {
+function setOutput(operation: RuleOperation, output: unknown): void {
   operation.result = output;
   operation.resultFrom = "output";
 }
 
-function readKey(operation: Operation, request: Parts): void {
+function readKey(operation: RuleOperation, request: RecordParts): void {
   const invoked = request.key ?? undefined;
   const completed = operation.recorded.response?.key ?? undefined;
   if (invoked !== undefined && !isZeroValue(completed)) {
@@ -174,9 +177,9 @@ function readKey(operation: Operation, request: Parts): void {
  * holds its expected value.
  */
 function readConditionalWrite(
-  operation: Operation,
-  request: Parts,
-  { schema: { operations }, mapping }: Context,
+  operation: RuleOperation,
+  request: RecordParts,
+  { schema: { operations }, mapping }: RuleContext,
   assume: Assume,
 ): void {
   const isConditional = operation.f === "write" && "cas" in operations &&
@@ -190,9 +193,9 @@ function readConditionalWrite(
 
 /** Combines fields such as `from` and `to` into one argument. */
 function readNamedArguments(
-  operation: Operation,
-  request: Parts,
-  { decoder }: Context,
+  operation: RuleOperation,
+  request: RecordParts,
+  { decoder }: RuleContext,
   assume: Assume,
 ): void {
   const { schema, argument, recorded: { line } } = operation;
@@ -242,8 +245,8 @@ function readNamedArguments(
  * that the field was never set.
  */
 function refuseUnsetArgument(
-  { f, recorded: { line } }: Operation,
-  named: Parts,
+  { f, recorded: { line } }: RuleOperation,
+  named: RecordParts,
 ): MappingError {
   const [from, to] = [fieldOf(named, "from"), fieldOf(named, "to")];
   return new MappingError(
@@ -260,8 +263,8 @@ function refuseUnsetArgument(
  * argument is either 1, for an increment, or a value from the completion.
  */
 function findMissingArgument(
-  operation: Operation,
-  { mapping }: Context,
+  operation: RuleOperation,
+  { mapping }: RuleContext,
   assume: Assume,
 ): void {
   const { f, schema, recorded, result, resultFrom } = operation;

@@ -15,11 +15,11 @@ import { unknownMeaning } from "../advice.ts";
 import { ANY_WORD, asFlags, MappingError, UnmappedError } from "../mapping.ts";
 import {
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import {
   asWord,
@@ -34,11 +34,11 @@ import { fieldOf, type Signal } from "../records/parts.ts";
 import { unknownWord } from "../records/suggestions.ts";
 import { isCompareAndSet } from "../schema.ts";
 import {
-  type Evidence,
   evidenceOf,
   isSingleWord,
   mappedMeaning,
-  type Reading,
+  type SignalEvidence,
+  type SignalReading,
   wordOf,
 } from "../signals.ts";
 import { isZeroValue } from "../values.ts";
@@ -48,7 +48,7 @@ import { addOmittedFlags, type FlagUse, flagUses } from "./false_flags.ts";
  * The interpretations in order of precedence. If an operation has several, the
  * first in this list determines its outcome.
  */
-const PRECEDENCE: readonly Reading[] = [
+const PRECEDENCE: readonly SignalReading[] = [
   "info",
   "absent",
   "mismatch",
@@ -64,7 +64,7 @@ const PRECEDENCE: readonly Reading[] = [
 /** The words for success that may only mean that the operation has ended. */
 const ENDED = /^(done|completed?)$/i;
 
-const DESCRIPTIONS: Partial<Record<Reading, string>> = {
+const DESCRIPTIONS: Partial<Record<SignalReading, string>> = {
   ok: "success",
   return: "a completion",
   fail: "a definite failure",
@@ -105,8 +105,8 @@ export const outcomes: Rule = {
  * found nothing can be checked.
  */
 function readFailure(
-  operation: Operation,
-  context: Context,
+  operation: RuleOperation,
+  context: RuleContext,
   assume: Assume,
 ): void {
   const { log, isChecked, schema: model } = context;
@@ -147,9 +147,9 @@ function readFailure(
  * any field explicitly reports success.
  */
 function decide(
-  operation: Operation,
+  operation: RuleOperation,
   flags: ReadonlyMap<string, FlagUse>,
-  context: Context,
+  context: RuleContext,
   assume: Assume,
 ): boolean {
   // A lone status `ok` is the most common case, and needs no interpretation.
@@ -184,7 +184,7 @@ function decide(
     return use === undefined || !context.isChecked ||
       !isUnset(operation, item, use, success, context, assume);
   });
-  const find = (wanted: Reading) =>
+  const find = (wanted: SignalReading) =>
     evidence.find(({ reading }) => reading === wanted);
   const reading = PRECEDENCE.find(find);
   const signal = reading && find(reading);
@@ -252,11 +252,11 @@ function decide(
  * @throws {HistoryError} if the flag may be unset in the whole file
  */
 function isUnset(
-  operation: Operation,
+  operation: RuleOperation,
   signal: Signal,
   { alwaysFalse, padsQueries, padsAll, isEverTrue }: FlagUse,
   success: Signal | undefined,
-  { log }: Context,
+  { log }: RuleContext,
   assume: Assume,
 ): boolean {
   const { f, schema, result } = operation;
@@ -291,7 +291,7 @@ function isUnset(
 }
 
 /** Checks for Go's `value, ok := store[key]`, where `ok` means "found". */
-function isLookup({ schema }: Operation, field: string): boolean {
+function isLookup({ schema }: RuleOperation, field: string): boolean {
   return schema.kind === "query" && /(^|\.)ok$/i.test(field);
 }
 
@@ -299,7 +299,7 @@ function isLookup({ schema }: Operation, field: string): boolean {
  * Checks whether the request can succeed while the operation is refused, as for
  * a compare-and-set or a lock.
  */
-function mayBeRefused({ schema }: Operation): boolean {
+function mayBeRefused({ schema }: RuleOperation): boolean {
   return schema.kind === "opaque" || schema.kind === "update" &&
       (schema.result === "decision" || schema.result === "fence");
 }
@@ -309,8 +309,8 @@ function mayBeRefused({ schema }: Operation): boolean {
  * of a successful request.
  */
 function contradictsSuccess(
-  { reading, field, isMapped }: Evidence,
-  operation: Operation,
+  { reading, field, isMapped }: SignalEvidence,
+  operation: RuleOperation,
 ): boolean {
   if (isMapped || operation.schema.kind === "opaque") return false;
   if (reading === "info" || reading === "error") return true;
@@ -319,9 +319,9 @@ function contradictsSuccess(
 }
 
 function refuseConflict(
-  operation: Operation,
+  operation: RuleOperation,
   success: Signal,
-  failure: Evidence,
+  failure: SignalEvidence,
 ): HistoryError {
   const { field, role, value, reading } = failure;
   const scope = role === "success" ? operation.f : nameInPath(field);
@@ -343,8 +343,8 @@ export function isRemovalFlag({ field, role }: Signal): boolean {
 
 /** Records the meaning that was given to a word other than a standard one. */
 function noteWord(
-  { field, role, value, reading, isMapped }: Evidence,
-  operation: Operation,
+  { field, role, value, reading, isMapped }: SignalEvidence,
+  operation: RuleOperation,
   assume: Assume,
 ): void {
   const word = asWord(role === "error" ? codeOf(value) : value);
@@ -356,7 +356,7 @@ function noteWord(
 }
 
 function refuseWord(
-  operation: Operation,
+  operation: RuleOperation,
   { field, role, value }: Signal,
 ): Error {
   const scope = role === "error" || role === "result" ? role : "status";
@@ -367,7 +367,7 @@ function refuseWord(
  * Rejects the history if a free-text error message could hide an observation.
  */
 function refuseAmbiguousMessage(
-  operation: Operation,
+  operation: RuleOperation,
   signal: Signal,
   isStatedOk: boolean,
 ): void {
@@ -407,10 +407,10 @@ function refuseAmbiguousMessage(
  * @param denial a flag such as `success: false`
  */
 function readMessage(
-  operation: Operation,
+  operation: RuleOperation,
   { field, value }: Signal,
   denial: Signal | undefined,
-  { log, isChecked }: Context,
+  { log, isChecked }: RuleContext,
   assume: Assume,
 ): void {
   operation.error ??= value;
@@ -439,10 +439,10 @@ function readMessage(
  * interpretation, and records the ambiguity.
  */
 function readUnsuccessful(
-  operation: Operation,
+  operation: RuleOperation,
   signal: Signal,
   isNotFound: boolean,
-  context: Context,
+  context: RuleContext,
   assume: Assume,
 ): void {
   const { field } = signal;
@@ -486,7 +486,7 @@ function readUnsuccessful(
  * Marks an operation as rejected. A rejected compare-and-set shows that the
  * value differed from the expected value.
  */
-export function setRefused(operation: Operation): void {
+export function setRefused(operation: RuleOperation): void {
   operation.outcome = "fail";
   if (isCompareAndSet(operation.schema)) {
     setError(operation, ErrorCode.preconditionFailed);
@@ -498,9 +498,9 @@ export function setRefused(operation: Operation): void {
  * an observation of the key's state. Returns whether the model can check it.
  */
 function setAbsent(
-  operation: Operation,
+  operation: RuleOperation,
   signal: Signal,
-  { log }: Context,
+  { log }: RuleContext,
 ): boolean {
   const { f, schema, result } = operation;
   if (schema.kind === "query" && !isZeroValue(result)) {
@@ -535,7 +535,7 @@ function setAbsent(
 }
 
 /** Turns a query or a deletion into a successful read of `null`. */
-export function setFoundNothing(operation: Operation): void {
+export function setFoundNothing(operation: RuleOperation): void {
   if (operation.schema.kind === "deletion") {
     operation.f = operation.schema.read;
     operation.schema = { kind: "query", result: "any" };
@@ -546,14 +546,17 @@ export function setFoundNothing(operation: Operation): void {
   operation.signals = [];
 }
 
-function setError(operation: Operation, code: number): void {
+function setError(operation: RuleOperation, code: number): void {
   operation.error = [code, operation.error ?? errorName(code)];
 }
 
 /**
  * Checks an operation that seems to have succeeded but has no usable end time.
  */
-function checkIrregularEnd(operation: Operation, isStatedOk: boolean): void {
+function checkIrregularEnd(
+  operation: RuleOperation,
+  isStatedOk: boolean,
+): void {
   const { f, recorded: { request, irregularEnd } } = operation;
   if (irregularEnd === "overlapping") {
     throw new MappingError(

@@ -8,9 +8,13 @@
 import { show } from "../../formats/format.ts";
 import { isPair } from "../../util/keyed.ts";
 import { ANY_WORD } from "../mapping.ts";
-import { type Context, type Operation, type Rule } from "../operation.ts";
+import {
+  type Rule,
+  type RuleContext,
+  type RuleOperation,
+} from "../operation.ts";
 import { asWord, meaningOfWord } from "../outcome_words.ts";
-import { type Parts } from "../records/parts.ts";
+import { type RecordParts } from "../records/parts.ts";
 import { type OperationSchema } from "../schema.ts";
 import { isRecord, isZeroValue } from "../values.ts";
 import { allHaveKeys, QUERY_NAME } from "./schemaless.ts";
@@ -57,7 +61,9 @@ export const recordedResults: Rule = {
   },
 };
 
-function inputOf({ f, recorded: { request, response } }: Operation): unknown {
+function inputOf(
+  { f, recorded: { request, response } }: RuleOperation,
+): unknown {
   const { wholeRequest, input, value, output, from, to } = request;
   if (wholeRequest !== undefined) return wholeRequest.value;
   if (from !== undefined) return [from, to ?? value ?? null];
@@ -69,7 +75,7 @@ function inputOf({ f, recorded: { request, response } }: Operation): unknown {
   return isPair(value) && request.key === undefined ? [value[0], null] : null;
 }
 
-function outputOf(response: Parts | undefined): unknown {
+function outputOf(response: RecordParts | undefined): unknown {
   if (response === undefined || response.output !== undefined) {
     return response?.output;
   }
@@ -83,9 +89,9 @@ function outputOf(response: Parts | undefined): unknown {
  * Removes the fields of a request from the unused ones, as the model gets them.
  */
 function withoutFieldsOf(
-  unused: Operation["unused"],
-  ...records: readonly (Parts | undefined)[]
-): Operation["unused"] {
+  unused: RuleOperation["unused"],
+  ...records: readonly (RecordParts | undefined)[]
+): RuleOperation["unused"] {
   const prefixes = records.flatMap((parts) =>
     parts?.wholeRequest ? [`${parts.wholeRequest.field}.`] : []
   );
@@ -102,8 +108,8 @@ function withoutFieldsOf(
  * report a failure, so a violation that depends on it is not certain.
  */
 function readOutcomeInOutput(
-  operation: Operation,
-  { mapping, decoder, log }: Context,
+  operation: RuleOperation,
+  { mapping, decoder, log }: RuleContext,
 ): void {
   const { f, result, resultFrom } = operation;
   if (resultFrom !== "output") return;

@@ -6,16 +6,20 @@
  * @module
  */
 import { returnsPrevious } from "../../observations/reports.ts";
-import { type Fields, type HistoryError, show } from "../../formats/format.ts";
+import {
+  type EventFields,
+  type HistoryError,
+  show,
+} from "../../formats/format.ts";
 import { capital, isInteger, sameJson, withArticle } from "@glomers/common";
 import { ReadingsError } from "../advice.ts";
 import {
   addUnused,
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { asWord, isFailure, meaningOfWord } from "../outcome_words.ts";
 import { fieldOf, type Signal } from "../records/parts.ts";
@@ -42,12 +46,12 @@ export const replies: Rule = {
 };
 
 class Unwrapper {
-  readonly #context: Context;
+  readonly #context: RuleContext;
   readonly #assume: Assume;
   #written: WrittenValues | undefined;
   #hasStatusCodes: boolean | undefined;
 
-  constructor(context: Context, assume: Assume) {
+  constructor(context: RuleContext, assume: Assume) {
     this.#context = context;
     this.#assume = assume;
   }
@@ -68,7 +72,7 @@ class Unwrapper {
     return Object.keys(this.#context.schema.operations).length === 0;
   }
 
-  unwrap(operation: Operation): void {
+  unwrap(operation: RuleOperation): void {
     const { schema, argument, result } = operation;
     // A list of steps is neither a wrapper nor an outcome word.
     if (schema.kind === "transaction" && Array.isArray(result)) return;
@@ -92,7 +96,7 @@ class Unwrapper {
    * Extracts a result from the rows and reply objects that wrap it. Wrappers
    * can be nested, as in `{value: [5]}`.
    */
-  #unwrapLayers(operation: Operation): void {
+  #unwrapLayers(operation: RuleOperation): void {
     const { schema, result } = operation;
     if (typeof result !== "object" || result === null) return;
     if (schema.kind === "query") this.#unwrapRow(operation, schema);
@@ -106,7 +110,7 @@ class Unwrapper {
     }
   }
 
-  #unwrapRow(operation: Operation, { result: shape }: Query): void {
+  #unwrapRow(operation: RuleOperation, { result: shape }: Query): void {
     if (shape === "list" || shape === "balances" || this.#isSchemaless) return;
     let value = operation.result;
     if (!Array.isArray(value) || this.written.hasLists) return;
@@ -124,7 +128,7 @@ class Unwrapper {
     );
   }
 
-  #unwrapReply(operation: Operation, reply: Fields): void {
+  #unwrapReply(operation: RuleOperation, reply: EventFields): void {
     const { schema, resultFrom } = operation;
     const names = Object.keys(reply);
     const isQuery = schema.kind === "query";
@@ -193,7 +197,7 @@ class Unwrapper {
    * Extracts each element of a list result from its row, and converts a result
    * that indicates an empty queue to `null`.
    */
-  #unwrapValue(operation: Operation, schema: Query): void {
+  #unwrapValue(operation: RuleOperation, schema: Query): void {
     const { f, result } = operation;
     const reportsEmpty = result === false || result === "" ||
       typeof result === "string" && EMPTY.test(result);
@@ -228,7 +232,7 @@ class Unwrapper {
   }
 
   /** Checks whether a result reports the outcome instead of a value. */
-  #isOutcome(operation: Operation): boolean {
+  #isOutcome(operation: RuleOperation): boolean {
     const { f, schema, result, resultFrom, argument } = operation;
     const word = asWord(result);
     if (word === undefined) return false;
@@ -274,12 +278,15 @@ class Unwrapper {
   }
 }
 
-function resultFieldOf({ recorded, resultFrom }: Operation): string {
+function resultFieldOf({ recorded, resultFrom }: RuleOperation): string {
   const role = resultFrom === "value" ? "value" : "output";
   return fieldOf(recorded.response ?? recorded.request, role);
 }
 
-function refuseRecord(operation: Operation, record: Fields): HistoryError {
+function refuseRecord(
+  operation: RuleOperation,
+  record: EventFields,
+): HistoryError {
   return new ReadingsError(
     `the ${operation.f} returned ${
       show(record)
@@ -289,16 +296,19 @@ function refuseRecord(operation: Operation, record: Fields): HistoryError {
   );
 }
 
-function addSignals(operation: Operation, signals: readonly Signal[]): void {
+function addSignals(
+  operation: RuleOperation,
+  signals: readonly Signal[],
+): void {
   if (signals.length > 0) {
     operation.signals = [...operation.signals, ...signals];
   }
 }
 
 function withoutFields(
-  record: Fields,
+  record: EventFields,
   test: (name: string) => boolean,
-): Fields {
+): EventFields {
   return Object.fromEntries(
     Object.entries(record).filter(([name]) => !test(name)),
   );

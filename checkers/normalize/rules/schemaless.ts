@@ -8,9 +8,9 @@
 import { show } from "../../formats/format.ts";
 import { sameJson } from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
-import { type Operation, refusal, type Rule } from "../operation.ts";
+import { refusal, type Rule, type RuleOperation } from "../operation.ts";
 import { isListOfSteps } from "../records/pairing.ts";
-import { type Parts } from "../records/parts.ts";
+import { type RecordParts } from "../records/parts.ts";
 import { type OperationSchema } from "../schema.ts";
 import { hasPlaceholder, isNothing, isZeroValue } from "../values.ts";
 
@@ -42,9 +42,9 @@ export const genericOperands: Rule = {
 };
 
 function readEvents(
-  operation: Operation,
-  request: Parts,
-  response?: Parts,
+  operation: RuleOperation,
+  request: RecordParts,
+  response?: RecordParts,
 ): void {
   operation.argument = argumentOf(request);
   if (response === undefined) return;
@@ -58,13 +58,15 @@ function readEvents(
  * Returns an event's argument. A record such as `{key, value}` is kept whole
  * instead of being split into its fields.
  */
-function argumentOf({ value, input, names = {}, source }: Parts): unknown {
+function argumentOf(
+  { value, input, names = {}, source }: RecordParts,
+): unknown {
   const [parent, nested] = (names.key ?? names.value ?? "").split(".");
   if (nested !== undefined && !names.f?.includes(".")) return source?.[parent];
   return value === undefined ? input : value;
 }
 
-function readWholeRecord(operation: Operation, record: Parts): void {
+function readWholeRecord(operation: RuleOperation, record: RecordParts): void {
   const { input, value, output, from, to } = record;
   const named = from === undefined ? undefined : [from, to ?? value ?? null];
   operation.argument = named ?? input ?? value ?? null;
@@ -102,10 +104,10 @@ export const genericResults: Rule = {
 };
 
 /** Checks whether there are operations, and each has a key. */
-export const allHaveKeys = (operations: readonly Operation[]): boolean =>
+export const allHaveKeys = (operations: readonly RuleOperation[]): boolean =>
   operations.length > 0 && operations.every(({ key }) => key !== undefined);
 
-function chooseResult(operation: Operation): void {
+function chooseResult(operation: RuleOperation): void {
   const { f, argument, result, resultFrom, outcome, recorded } = operation;
   const expectsResult = isNothing(argument) || hasPlaceholder(argument);
   if (resultFrom !== "value" && UPDATE_NAME.test(f)) {

@@ -15,11 +15,11 @@ import {
 import { isPair } from "../../util/keyed.ts";
 import {
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { refuseForeignResults } from "./foreign_results.ts";
 import { ReadingsError } from "../advice.ts";
@@ -64,15 +64,15 @@ export const shapes: Rule = {
 };
 
 function lacksKey(
-  { schema: { kind }, key }: Operation,
-  context: Context,
+  { schema: { kind }, key }: RuleOperation,
+  context: RuleContext,
 ): boolean {
   return context.isKeyed === true && key === undefined &&
     kind !== "transaction" &&
     kind !== "opaque";
 }
 
-function lacksArgument({ schema, argument }: Operation): boolean {
+function lacksArgument({ schema, argument }: RuleOperation): boolean {
   if (schema.kind !== "update") return false;
   // The bank checker looks only at balances, so the arguments of transfers need
   // no validation.
@@ -85,12 +85,15 @@ function lacksArgument({ schema, argument }: Operation): boolean {
 }
 
 /** Checks whether an operation had no effect and observed nothing. */
-function isDispensable({ schema, outcome }: Operation): boolean {
+function isDispensable({ schema, outcome }: RuleOperation): boolean {
   if (outcome === "fail") return true;
   return outcome === "info" && schema.kind === "query" && !schema.removes;
 }
 
-function refuseIncomplete(operation: Operation, context: Context): Error {
+function refuseIncomplete(
+  operation: RuleOperation,
+  context: RuleContext,
+): Error {
   const { f, argument, recorded: { line } } = operation;
   const candidates = unusedFieldsOf(operation);
   if (lacksArgument(operation)) {
@@ -108,7 +111,7 @@ function refuseIncomplete(operation: Operation, context: Context): Error {
   );
 }
 
-function unusedFieldsOf({ unused = {} }: Operation): string[] {
+function unusedFieldsOf({ unused = {} }: RuleOperation): string[] {
   return Object.keys(unused).filter((name) => !isNothing(unused[name]));
 }
 
@@ -117,8 +120,8 @@ function unusedFieldsOf({ unused = {} }: Operation): string[] {
  * value. The values are then probably in a field whose name is not recognized.
  */
 function refuseMisplacedValues(
-  operations: readonly Operation[],
-  context: Context,
+  operations: readonly RuleOperation[],
+  context: RuleContext,
 ): void {
   const [{ f, schema }] = operations;
   const isQuery = schema.kind === "query" ||
@@ -151,11 +154,11 @@ function refuseMisplacedValues(
   );
 }
 
-function refuseMissingFences(operations: readonly Operation[]): void {
+function refuseMissingFences(operations: readonly RuleOperation[]): void {
   const [{ schema }] = operations;
   if (schema.kind !== "update" || schema.result !== "fence") return;
   const succeeded = operations.filter(({ outcome }) => outcome === "ok");
-  const hasFence = ({ result }: Operation) =>
+  const hasFence = ({ result }: RuleOperation) =>
     isRecord(result) && "fence" in result;
   if (succeeded.length === 0 || succeeded.some(hasFence)) return;
   throw missingField(
@@ -168,7 +171,7 @@ function refuseMissingFences(operations: readonly Operation[]): void {
 }
 
 function checkArgument(
-  operation: Operation,
+  operation: RuleOperation,
   schema: Update,
   assume: Assume,
 ): void {
@@ -203,9 +206,9 @@ function checkArgument(
 }
 
 function checkResult(
-  operation: Operation,
+  operation: RuleOperation,
   { result: shape, example }: Query,
-  { modelName }: Context,
+  { modelName }: RuleContext,
   assume: Assume,
 ): void {
   const { f } = operation;
@@ -262,7 +265,7 @@ function checkResult(
  * Interprets a single step, such as `["send", "k", 1]`, as a list that contains
  * only that step.
  */
-function wrapSingleSteps(operation: Operation, assume: Assume): void {
+function wrapSingleSteps(operation: RuleOperation, assume: Assume): void {
   for (const part of ["argument", "result"] as const) {
     const value = operation[part];
     if (!Array.isArray(value) || typeof value[0] !== "string") continue;
@@ -272,7 +275,7 @@ function wrapSingleSteps(operation: Operation, assume: Assume): void {
 }
 
 function checkOpaqueResult(
-  operation: Operation,
+  operation: RuleOperation,
   { result: shape }: Opaque,
   assume: Assume,
 ): void {
@@ -297,7 +300,7 @@ function checkOpaqueResult(
  */
 function withIntegers(
   value: unknown,
-  operation: Operation,
+  operation: RuleOperation,
   assume: Assume,
 ): unknown {
   if (

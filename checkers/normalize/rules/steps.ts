@@ -10,20 +10,24 @@ import { capital, withArticle } from "@glomers/common";
 import { unknownFunction, unknownMeaning } from "../advice.ts";
 import {
   type Assume,
-  type Context,
   lineOf,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { missingField } from "../records/suggestions.ts";
 import { type Transaction } from "../schema.ts";
 import { isNothing, isRecord } from "../values.ts";
 
-export type Step = readonly [name: string, key: unknown, value?: unknown];
+export type TransactionStep = readonly [
+  name: string,
+  key: unknown,
+  value?: unknown,
+];
 
 /** Returns the steps of an argument or a result that this rule has converted. */
-export function stepsIn(value: unknown): readonly Step[] {
+export function stepsIn(value: unknown): readonly TransactionStep[] {
   return Array.isArray(value) ? value : [];
 }
 
@@ -32,8 +36,10 @@ export function stepsIn(value: unknown): readonly Step[] {
  * including those that skip the rules.
  */
 export function* possibleCommits(
-  { operations, recording, exempt }: Context,
-): Generator<{ position: number; steps: readonly Step[]; isOk: boolean }> {
+  { operations, recording, exempt }: RuleContext,
+): Generator<
+  { position: number; steps: readonly TransactionStep[]; isOk: boolean }
+> {
   for (const { position, outcome, argument, result } of operations) {
     if (outcome === "fail") continue;
     yield {
@@ -88,7 +94,7 @@ export function haveStandardSteps(
 function areStandard(
   value: unknown,
   { reads, steps }: Transaction,
-): value is readonly Step[] {
+): value is readonly TransactionStep[] {
   if (!Array.isArray(value)) return false;
   for (let i = 0; i < value.length; i++) {
     const step: unknown = value[i];
@@ -100,7 +106,7 @@ function areStandard(
 }
 
 function toTransaction(
-  operation: Operation,
+  operation: RuleOperation,
   name: string,
   assume: Assume,
 ): void {
@@ -118,9 +124,9 @@ function toTransaction(
 
 class StepReader {
   constructor(
-    private readonly operation: Operation,
+    private readonly operation: RuleOperation,
     private readonly schema: Transaction,
-    private readonly context: Context,
+    private readonly context: RuleContext,
     private readonly assume: Assume,
   ) {}
 
@@ -128,7 +134,7 @@ class StepReader {
     const { operation, schema: { reads }, context: { style } } = this;
     const { argument, result, outcome } = operation;
     const isOk = outcome === "ok";
-    const isRead = ([name]: Step) => reads.includes(name);
+    const isRead = ([name]: TransactionStep) => reads.includes(name);
     const invoked = this.#stepsOf(argument);
     const completed = result === argument ? invoked : this.#stepsOf(result);
     const steps = invoked ?? completed;
@@ -161,9 +167,9 @@ class StepReader {
   }
 
   #checkCompletion(
-    invoked: readonly Step[],
-    completed: readonly Step[] | undefined,
-    isRead: (step: Step) => boolean,
+    invoked: readonly TransactionStep[],
+    completed: readonly TransactionStep[] | undefined,
+    isRead: (step: TransactionStep) => boolean,
   ): void {
     const { operation } = this;
     const { f, result, unused = {} } = operation;
@@ -206,7 +212,7 @@ class StepReader {
   /**
    * Returns the steps in a value, or undefined if the value contains no steps.
    */
-  #stepsOf(value: unknown): readonly Step[] | undefined {
+  #stepsOf(value: unknown): readonly TransactionStep[] | undefined {
     const isSingleStep = isRecord(value) ||
       Array.isArray(value) && typeof value[0] === "string";
     if (!isSingleStep && !Array.isArray(value)) return undefined;
@@ -220,10 +226,10 @@ class StepReader {
       `The steps of a transaction are converted to the form ${this.schema.example}.`,
       this.operation,
     );
-    return steps as readonly Step[];
+    return steps as readonly TransactionStep[];
   }
 
-  #stepOf(step: unknown, position: number): Step | undefined {
+  #stepOf(step: unknown, position: number): TransactionStep | undefined {
     const [word, key, value, ...more] = Array.isArray(step)
       ? step
       : this.#fieldsOf(step, position);
@@ -244,7 +250,7 @@ class StepReader {
   }
 
   /** Returns the write of null that stands for a delete step. */
-  #deletion(write: string, key: unknown, value: unknown): Step {
+  #deletion(write: string, key: unknown, value: unknown): TransactionStep {
     if (value !== undefined && value !== null && value !== "") {
       throw refusal(
         this.operation,
@@ -298,6 +304,6 @@ class StepReader {
   }
 }
 
-function hasValue(step: Step): boolean {
+function hasValue(step: TransactionStep): boolean {
   return step.length === 3;
 }

@@ -7,7 +7,7 @@
 import { fold } from "../../formats/field_names.ts";
 import { integerOf, isInteger, sameJson } from "@glomers/common";
 import { ANY_WORD } from "../mapping.ts";
-import { type Operation, type Rule } from "../operation.ts";
+import { type Rule, type RuleOperation } from "../operation.ts";
 
 /**
  * Functions known to return the counter's new value (`RETURNS_NEW`) or its
@@ -55,6 +55,6 @@ export const sums: Rule = {
  * Checks whether a result could be a mere acknowledgment, because it repeats
  * the argument or could be the number of changed rows.
  */
-function couldBeAcknowledgement({ argument, result }: Operation): boolean {
+function couldBeAcknowledgement({ argument, result }: RuleOperation): boolean {
   return result === 0 || result === 1 || sameJson(result, argument);
 }

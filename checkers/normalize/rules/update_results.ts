@@ -10,11 +10,11 @@ import { capital, isInteger, sameJson, withArticle } from "@glomers/common";
 import { unknownMeaning } from "../advice.ts";
 import { ANY_WORD, asFlags, MappingError, type Meaning } from "../mapping.ts";
 import {
-  type Context,
   lineOf,
-  type Operation,
   refusal,
   type Rule,
+  type RuleContext,
+  type RuleOperation,
 } from "../operation.ts";
 import { asWord } from "../outcome_words.ts";
 import { type Update } from "../schema.ts";
@@ -49,7 +49,7 @@ export const updateResults: Rule = {
 type Reading = "fence" | "unset" | "refusal" | "acknowledgement";
 
 const DESCRIPTIONS: Readonly<
-  Record<Reading, (operation: Operation, result: unknown) => string>
+  Record<Reading, (operation: RuleOperation, result: unknown) => string>
 > = {
   fence: ({ f }) => `The result of ${withArticle(f)} is its fencing token.`,
   unset: ({ f }) =>
@@ -65,7 +65,7 @@ const DESCRIPTIONS: Readonly<
 /** Another possible meaning of the result 0. */
 interface ZeroAmbiguity {
   /** The kinds of field in which 0 may have the other meaning. */
-  readonly sources: readonly Operation["resultFrom"][];
+  readonly sources: readonly RuleOperation["resultFrom"][];
   readonly meaning: Meaning;
   /** Describes the ambiguity, given the description of the chosen reading. */
   readonly describe: (reading: string, f: string) => string;
@@ -109,7 +109,7 @@ const ZERO_AMBIGUITIES: Partial<
   },
 };
 
-const isLockUpdate = (schema: Operation["schema"]): boolean =>
+const isLockUpdate = (schema: RuleOperation["schema"]): boolean =>
   schema.kind === "update" && schema.argument === "holder";
 
 /**
@@ -118,9 +118,9 @@ const isLockUpdate = (schema: Operation["schema"]): boolean =>
  * @returns the reading, or undefined if no assumption was needed
  */
 function readResult(
-  operation: Operation,
+  operation: RuleOperation,
   kind: Update["result"],
-  { mapping }: Context,
+  { mapping }: RuleContext,
 ): Reading | undefined {
   const { f, schema, argument, result, resultFrom } = operation;
   const isLock = isLockUpdate(schema);
@@ -177,7 +177,7 @@ function haveSameShape(argument: unknown, result: unknown): boolean {
 }
 
 function refuseResult(
-  operation: Operation,
+  operation: RuleOperation,
   mayBeStored: boolean,
 ): MappingError {
   const { f, argument, result } = operation;
@@ -196,7 +196,7 @@ function refuseResult(
   );
 }
 
-function refuseDecision(operation: Operation): Error {
+function refuseDecision(operation: RuleOperation): Error {
   const { f, result } = operation;
   const problem = `the ${f} returned ${show(result)}, which does not say ` +
     "whether it took effect";
@@ -216,11 +216,11 @@ function refuseDecision(operation: Operation): Error {
  * an explicit acknowledgment. The `null` is ambiguous, because some clients,
  * such as those for Redis, use it to report that the operation was rejected.
  */
-function refuseNullDecisions(operations: readonly Operation[]): void {
+function refuseNullDecisions(operations: readonly RuleOperation[]): void {
   const decisions = operations.filter(({ schema, outcome }) =>
     outcome === "ok" && schema.kind === "update" && schema.result === "decision"
   );
-  const isAcknowledged = ({ result, signals }: Operation) =>
+  const isAcknowledged = ({ result, signals }: RuleOperation) =>
     result === true || signals.some(({ role }) => role === "result");
   const acknowledged = new Set(
     decisions.filter(isAcknowledged).map(({ f }) => f),

@@ -7,7 +7,7 @@
  */
 import { isInteger } from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
-import { type Operation, type Rule } from "../operation.ts";
+import { type Rule, type RuleOperation } from "../operation.ts";
 import { isNothing } from "../values.ts";
 
 export const versions: Rule = {
@@ -28,8 +28,8 @@ export const versions: Rule = {
   },
 };
 
-function areVersioned(operations: readonly Operation[]): boolean {
-  const fits = ({ schema, argument, result, recorded }: Operation) => {
+function areVersioned(operations: readonly RuleOperation[]): boolean {
+  const fits = ({ schema, argument, result, recorded }: RuleOperation) => {
     const leavesVersionOpen = isPair(argument) && argument[0] === null ||
       schema.kind !== "update" && isNothing(argument);
     const reportsVersion = isNothing(result) || isPair(result) &&

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Operation } from "../operation.ts";
+import { type RuleOperation } from "../operation.ts";
 import { isRecord } from "../values.ts";
 
 export class WrittenValues {
@@ -16,7 +16,7 @@ export class WrittenValues {
   hasLists = false;
   hasRecords = false;
 
-  constructor(operations: readonly Operation[]) {
+  constructor(operations: readonly RuleOperation[]) {
     for (const { schema, argument } of operations) {
       if (schema.kind !== "update") continue;
       const isCas = schema.argument === "from-to" && Array.isArray(argument);

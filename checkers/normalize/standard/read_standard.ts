@@ -4,7 +4,7 @@
  * @module
  */
 import { RecordColumns } from "../../compact/record_columns.ts";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import {
   type Chunks,
   type FileRecords,
@@ -54,7 +54,7 @@ class StandardSink implements RecordSink {
   );
   readonly #list = new RecordList();
 
-  add(record: Fields, line: number): void {
+  add(record: EventFields, line: number): void {
     if (this.registers === undefined) return this.#list.add(record, line);
     const count = this.#columns.length;
     this.#columns.add(record, line);

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type Layout } from "../../compact/record_columns.ts";
+import { type RecordLayout } from "../../compact/record_columns.ts";
 import { reportRoleOfName } from "../../formats/field_names.ts";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { Assumptions } from "../assumptions.ts";
 import { Mapping } from "../mapping.ts";
 import { Decoder, KEPT, STANDARD } from "../records/decoder.ts";
@@ -36,7 +36,7 @@ export class StandardFields {
   readonly #plans: (Plan | undefined)[] = [];
   hasUnused = false;
 
-  accepts(record: Fields, layout: Layout): boolean {
+  accepts(record: EventFields, layout: RecordLayout): boolean {
     const plan = this.#plans[layout.id] ?? this.#planOf(layout);
     if (plan === undefined) return false;
     // The decoder drops an empty error from a record that is not standard.
@@ -45,14 +45,17 @@ export class StandardFields {
     return !dropsError;
   }
 
-  readonly fieldsOf = ({ id }: Layout, isFault: boolean): readonly string[] =>
+  readonly fieldsOf = (
+    { id }: RecordLayout,
+    isFault: boolean,
+  ): readonly string[] =>
     (isFault ? this.#plans[id]?.faultFields : this.#plans[id]?.fields) ?? [];
 
-  unusedIn({ id }: Layout): readonly string[] {
+  unusedIn({ id }: RecordLayout): readonly string[] {
     return this.#plans[id]?.unused ?? [];
   }
 
-  #planOf({ id, names }: Layout): Plan | undefined {
+  #planOf({ id, names }: RecordLayout): Plan | undefined {
     const unused = names.filter((name) => !STANDARD.has(name));
     if (!unused.every((name) => this.#isUnused(name))) return undefined;
     const kept = names.filter((name) => KEPT.has(name));

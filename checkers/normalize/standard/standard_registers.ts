@@ -12,12 +12,12 @@
 import { Column } from "../../compact/column.ts";
 import { CompactHistory } from "../../compact/compact_history.ts";
 import {
-  type Layout,
   type RecordColumns,
+  type RecordLayout,
 } from "../../compact/record_columns.ts";
 import { type Code } from "../../compact/value_pool.ts";
 import {
-  type Fields,
+  type EventFields,
   type FormatInfo,
   HistoryError,
 } from "../../formats/format.ts";
@@ -37,7 +37,7 @@ import {
   completionOf,
   type EventId,
   invocationOf,
-  type Timeline,
+  type OrderedEvents,
 } from "../records/recording.ts";
 import { describeUnused } from "../account.ts";
 import { isNothing } from "../values.ts";
@@ -95,7 +95,7 @@ export class StandardRegisters {
    * Examines the record that was last added to the columns. Returns false if
    * the history is not in the standard form.
    */
-  accepts(record: Fields): boolean {
+  accepts(record: EventFields): boolean {
     const position = this.records.length - 1;
     const { type, process, f } = record;
     if (!this.#fields.accepts(record, this.records.layoutAt(position))) {
@@ -145,7 +145,7 @@ export class StandardRegisters {
     client: Client,
     f: RegisterFunction,
     position: number,
-    { type, error }: Fields,
+    { type, error }: EventFields,
   ): boolean {
     const row = client.open;
     if (row === NONE) return false;
@@ -241,7 +241,7 @@ export class StandardRegisters {
    */
   #unusedFields(): string[] {
     if (!this.#fields.hasUnused) return [];
-    const layouts = new Set<Layout>();
+    const layouts = new Set<RecordLayout>();
     for (let row = 0; row < this.#operationCount; row++) {
       const completion = this.#completions.get(row);
       layouts.add(this.records.layoutAt(this.#invocations.get(row)));
@@ -254,7 +254,9 @@ export class StandardRegisters {
   }
 
   /** Returns the timeline, or undefined if times or indices are malformed. */
-  #timeline({ areLinesOrdered = false }: FormatInfo): Timeline | undefined {
+  #timeline(
+    { areLinesOrdered = false }: FormatInfo,
+  ): OrderedEvents | undefined {
     const { records } = this;
     const { pool, indices, lines, processes } = records;
     try {

@@ -6,8 +6,8 @@
  * @module
  */
 import { NEMESIS } from "../../history.ts";
-import { type Recording } from "../records/interpret.ts";
-import { type Parts } from "../records/parts.ts";
+import { type InterpretedHistory } from "../records/interpret.ts";
+import { type RecordParts } from "../records/parts.ts";
 import { type RecordedOperation } from "../records/recording.ts";
 import { haveStandardSteps } from "../rules/steps.ts";
 import { type Schema, type Transaction } from "../schema.ts";
@@ -21,7 +21,7 @@ const TXN = "txn";
  * comparing it with all the others.
  */
 export function standardCommits(
-  { operations, style, mapping }: Recording,
+  { operations, style, mapping }: InterpretedHistory,
   { operations: declared }: Schema,
 ): Uint8Array | undefined {
   const schema = declared[TXN];
@@ -50,6 +50,6 @@ function isStandard(
     haveStandardSteps(request.value, response.value, schema);
 }
 
-function isStandardEvent({ source, f }: Parts): boolean {
+function isStandardEvent({ source, f }: RecordParts): boolean {
   return source === undefined && f === TXN;
 }

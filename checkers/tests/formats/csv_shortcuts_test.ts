@@ -5,7 +5,7 @@ import Papa from "papaparse";
 import fc from "@glomers/test-support/fast-check";
 import { copyJson } from "@glomers/common";
 import { csv } from "../../formats/csv/csv.ts";
-import { Column } from "../../formats/csv/csv_cells.ts";
+import { CellReader } from "../../formats/csv/csv_cells.ts";
 import { parsePython } from "../../formats/csv/python.ts";
 import { HistoryError } from "../../formats/format.ts";
 
@@ -78,7 +78,7 @@ function expectedRecords(body: string, delimiter: string): unknown[] {
     const fields = NAMES.flatMap((name, position) => {
       const text = texts[position] ?? "";
       if (text === "" && name !== "value") return [];
-      return [[name, new Column(name, delimiter).convert(text, line)]];
+      return [[name, new CellReader(name, delimiter).convert(text, line)]];
     });
     if (!isBlank) records.push([line, fields]);
     line += row.join("").split("\n").length;
@@ -110,7 +110,10 @@ Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", ()
 Deno.test("csv: the shortcuts for cells change no value, error or note", () => {
   fc.assert(
     fc.property(fc.constantFrom(...NAMES), fc.array(cells), (name, texts) => {
-      const [fast, general] = [new Column(name, ","), new Column(name, ",")];
+      const [fast, general] = [
+        new CellReader(name, ","),
+        new CellReader(name, ","),
+      ];
       for (const [line, text] of [...texts, ...texts].entries()) {
         assert.deepEqual(
           outcomeOf(() => fast.read(text, line)),
@@ -126,7 +129,7 @@ Deno.test("csv: the shortcuts for cells change no value, error or note", () => {
 Deno.test("csv: a cell stays text only if it is not a literal", () => {
   fc.assert(
     fc.property(scalars.filter(Boolean), (text) => {
-      const value = new Column("time", ",").read(text, 1);
+      const value = new CellReader("time", ",").read(text, 1);
       if (value === text) {
         assert.throws(() => parsePython(text, 1), SyntaxError);
       } else assert.deepEqual(value, copyJson(parsePython(text, 1)));

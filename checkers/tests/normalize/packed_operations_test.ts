@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Fields } from "../../formats/format.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { kafka } from "../../models/schemas.ts";
 import { normalize } from "../../normalize/normalize.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
@@ -9,11 +9,11 @@ import { EventPacker, isPackedListOfLists } from "../../util/packed_events.ts";
 import { Random } from "@glomers/common/random";
 
 /** Returns sends and polls, some of which deviate from the standard form. */
-function randomRecords(random: Random): Fields[] {
+function randomRecords(random: Random): EventFields[] {
   const hasIndex = random.chance(0.5);
   const origin = random.pick([undefined, 0, 1e12]);
-  const records: Fields[] = [];
-  const add = (fields: Fields) =>
+  const records: EventFields[] = [];
+  const add = (fields: EventFields) =>
     records.push({
       ...hasIndex && { index: records.length },
       ...fields,
@@ -32,7 +32,7 @@ function randomRecords(random: Random): Fields[] {
     });
     if (random.chance(0.1)) continue;
     const step = isSend ? ["send", "k", [i, i]] : ["poll", { k: [[0, 0]] }];
-    const deviations: Fields[] = [
+    const deviations: EventFields[] = [
       { type: "info" },
       { type: "fail", error: "aborted" },
       { error: null },
@@ -48,7 +48,7 @@ function randomRecords(random: Random): Fields[] {
   return records;
 }
 
-function normalized(records: readonly Fields[]) {
+function normalized(records: readonly EventFields[]) {
   const lines = records.map((_, position) => position + 1);
   const recording = interpret({ records, lines, notes: [] }, {
     map: [],

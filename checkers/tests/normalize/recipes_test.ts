@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Fields, HistoryError } from "../../formats/format.ts";
+import { type EventFields, HistoryError } from "../../formats/format.ts";
 import { Assumptions } from "../../normalize/assumptions.ts";
 import { Mapping } from "../../normalize/mapping.ts";
 import { Decoder } from "../../normalize/records/decoder.ts";
@@ -18,7 +18,7 @@ const VALUES: readonly unknown[] = JSON.parse(`[
 
 const RECORDS_PER_FILE = 60;
 
-function decodeOrRefuse(decoder: Decoder, record: Fields): unknown {
+function decodeOrRefuse(decoder: Decoder, record: EventFields): unknown {
   try {
     return decoder.decode(record, 1);
   } catch (error) {

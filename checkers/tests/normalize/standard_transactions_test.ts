@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Fields, HistoryError } from "../../formats/format.ts";
+import { type EventFields, HistoryError } from "../../formats/format.ts";
 import { listAppend } from "../../models/schemas.ts";
 import { normalize } from "../../normalize/normalize.ts";
 import {
   interpret,
-  type Recording,
+  type InterpretedHistory,
 } from "../../normalize/records/interpret.ts";
 import { standardCommits } from "../../normalize/standard/standard_transactions.ts";
 import { Random } from "@glomers/common/random";
@@ -14,7 +14,7 @@ const SEEDS = tries(5000);
 const TRANSACTIONS = 5;
 const ODDITY_RATE = 0.06;
 
-const ODDITIES: readonly Fields[] = [
+const ODDITIES: readonly EventFields[] = [
   { value: null },
   { value: false },
   { value: [] },
@@ -30,18 +30,18 @@ const ODDITIES: readonly Fields[] = [
 ];
 
 /** A transaction that makes the whole history take the general path. */
-const NONSTANDARD: readonly Fields[] = ["invoke", "ok"].map((type) => (
+const NONSTANDARD: readonly EventFields[] = ["invoke", "ok"].map((type) => (
   { type, process: TRANSACTIONS, f: "txn", value: [], error: null }
 ));
 
-function randomRecords(random: Random): Fields[] {
-  const records: Fields[] = [];
-  const add = (record: Fields): void => {
+function randomRecords(random: Random): EventFields[] {
+  const records: EventFields[] = [];
+  const add = (record: EventFields): void => {
     const oddity = random.chance(ODDITY_RATE) ? random.pick(ODDITIES) : {};
     records.push({ ...record, ...oddity });
   };
   for (let process = 0; process < TRANSACTIONS; process++) {
-    const event = (type: string, read: unknown): Fields => ({
+    const event = (type: string, read: unknown): EventFields => ({
       type,
       process,
       f: "txn",
@@ -57,7 +57,7 @@ function randomRecords(random: Random): Fields[] {
   return records;
 }
 
-function recordingOf(records: readonly Fields[]): Recording {
+function recordingOf(records: readonly EventFields[]): InterpretedHistory {
   const lines = records.map((_, position) => position + 1);
   return interpret({ records, lines, notes: [] }, { map: [], strict: false });
 }
@@ -65,7 +65,7 @@ function recordingOf(records: readonly Fields[]): Recording {
 /**
  * Returns the normalized history without `NONSTANDARD`, or the error message.
  */
-function outcomeOf(records: readonly Fields[]): string {
+function outcomeOf(records: readonly EventFields[]): string {
   try {
     const { history, notes, ambiguities } = normalize(recordingOf(records), {
       name: "list-append",
@@ -79,7 +79,7 @@ function outcomeOf(records: readonly Fields[]): string {
   }
 }
 
-function takesShortcut(records: readonly Fields[]): boolean {
+function takesShortcut(records: readonly EventFields[]): boolean {
   try {
     return standardCommits(recordingOf(records), listAppend) !== undefined;
   } catch (error) {

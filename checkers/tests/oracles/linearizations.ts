@@ -14,12 +14,12 @@ import {
   fencedMutex,
   fifoQueue,
   keyValue,
-  type MicroOperation,
   multiRegister,
   mutex,
   type MutexOperation,
   ownerAwareMutex,
   reentrantMutex,
+  type RegisterAccess,
   type RegisterOperation,
   semaphore,
   set,
@@ -108,7 +108,7 @@ addComparison("register", casRegister, (random) => ({
 addComparison("multi-register", multiRegister({ x: 0 }), (random) =>
   Array.from(
     { length: 1 + random.integer(2) },
-    (): MicroOperation => [
+    (): RegisterAccess => [
       pick(random, "read", "write"),
       pick(random, "x", "y"),
       value(random, 2),

@@ -15,7 +15,7 @@ import {
   withIrrelevantColumns,
 } from "@glomers/test-support/histories";
 import { trials } from "@glomers/test-support";
-import { type Fields, HistoryError } from "../../formats/format.ts";
+import { type EventFields, HistoryError } from "../../formats/format.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
 import { normalize, type Normalized } from "../../normalize/normalize.ts";
@@ -24,7 +24,7 @@ import { OBSERVATIONS } from "../../observations/observation.ts";
 import { isRecord } from "../../normalize/values.ts";
 
 interface Log {
-  readonly records: readonly Fields[];
+  readonly records: readonly EventFields[];
   readonly format: "csv" | "jsonl";
   readonly model: string;
   readonly map: string[];
@@ -92,7 +92,7 @@ Deno.test("irrelevant columns cause no question unless they fit by chance", asyn
 });
 
 /** Cells with a role, which are also added to the records that lack them. */
-const STRAY_CELLS: Fields = {
+const STRAY_CELLS: EventFields = {
   key: "z",
   value: 7777,
   input: 7777,
@@ -112,7 +112,7 @@ function otherThan(cell: unknown): unknown {
 }
 
 /** Yields each copy of a record that differs in one cell, with that cell's name. */
-function* changesOf(record: Fields): Generator<[string, Fields]> {
+function* changesOf(record: EventFields): Generator<[string, EventFields]> {
   for (const name in { ...record, ...STRAY_CELLS }) {
     const cell = record[name] ?? null;
     if (isRecord(cell)) {
@@ -159,7 +159,7 @@ function listsAsUnused({ notes }: Normalized, field: string): boolean {
 /** Checks for a change that need not show, for the reason given. */
 function isExempt(
   field: string,
-  { op, txn, type }: Fields,
+  { op, txn, type }: EventFields,
   { evidence }: Log,
 ): boolean {
   // BEGIN and COMMIT decide the grouping, and the ID is only a check on it.

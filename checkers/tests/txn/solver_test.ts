@@ -8,12 +8,12 @@ import { checkRwRegister } from "../../txn/register/rw_register.ts";
 import { minimalCore } from "../../txn/solver/core.ts";
 import { decide } from "../../txn/solver/decide.ts";
 import {
-  type Edge,
   IndexedProblem,
   isWitness,
-  type Level,
-  type Pair,
   type Problem,
+  type SolverEdge,
+  type SolverLevel,
+  type WriterPair,
 } from "../../txn/solver/problem.ts";
 import { type Proof, prove } from "../../txn/solver/prove.ts";
 import { Sat } from "../../txn/solver/sat.ts";
@@ -28,7 +28,7 @@ import { loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
-const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
+const levels: readonly SolverLevel[] = ["serializable", "snapshot-isolation"];
 
 Deno.test("sat: finds a solution if one exists, and an unsatisfiable core otherwise", () => {
   const counts = { true: 0, false: 0 };
@@ -126,7 +126,7 @@ function randomProblem(seed: string): Problem {
 }
 
 /** Decides a problem by trying every order of moments. */
-function isPossible(problem: Problem, level: Level): boolean {
+function isPossible(problem: Problem, level: SolverLevel): boolean {
   const situation = new IndexedProblem(problem, level);
   const search = (order: readonly number[]): boolean => {
     if (order.length === situation.moments) {
@@ -148,7 +148,10 @@ function isPossible(problem: Problem, level: Level): boolean {
  * Asserts that each cycle of a proof is closed and uses only established
  * orders.
  */
-function verify({ inferred, end }: Proof, assumed: readonly Pair[]): void {
+function verify(
+  { inferred, end }: Proof,
+  assumed: readonly WriterPair[],
+): void {
   const known = [...assumed];
   for (const { pair: [a, b], otherwise } of inferred) {
     verifyCycle(otherwise, [...known, [b, a]]);
@@ -160,7 +163,10 @@ function verify({ inferred, end }: Proof, assumed: readonly Pair[]): void {
   verify(end.after, [...known, [b, a]]);
 }
 
-function verifyCycle(cycle: readonly Edge[], known: readonly Pair[]): void {
+function verifyCycle(
+  cycle: readonly SolverEdge[],
+  known: readonly WriterPair[],
+): void {
   assert.ok(cycle.length > 1);
   cycle.forEach(({ from, given }, i) => {
     assert.equal(from, cycle.at(i - 1)?.to);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { INITIAL, type Registers } from "../../txn/register/registers.ts";
 import { checkRwRegister } from "../../txn/register/rw_register.ts";
-import { type Level, violations } from "../../txn/register/weak.ts";
+import { violations, type VisibilityLevel } from "../../txn/register/weak.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording, trials } from "@glomers/test-support";
 import { describeFindings } from "@glomers/test-support/evidence";
@@ -168,7 +168,7 @@ const historySpecs = (limits: {
  */
 function registersOf(
   { sessions, keys, txns, isStale }: HistorySpec,
-  level: Level,
+  level: VisibilityLevel,
 ): Registers {
   const readStart = [0];
   const readKey: number[] = [];
@@ -232,7 +232,7 @@ function transitiveClosure(
 /** Checks a level by applying its axiom to every triple of transactions. */
 function isPossible(
   registers: Registers,
-  level: Level,
+  level: VisibilityLevel,
   hasSessions: boolean,
 ): boolean {
   const { count, before, readStart, readKey, readFrom } = registers;

@@ -13,7 +13,7 @@ import {
   searchRwRegister,
 } from "../../txn/register/rw_register.ts";
 import { RegisterVersions } from "../../txn/register/versions.ts";
-import { type Level } from "../../txn/solver/problem.ts";
+import { type SolverLevel } from "../../txn/solver/problem.ts";
 import { transactions } from "../../txn/transactions.ts";
 import { type TimeOrder } from "../../txn/witness/observations.ts";
 import { isValidExecution } from "../../txn/witness/replay.ts";
@@ -130,7 +130,7 @@ function replays(
   write: Write,
   txns: readonly Txn[],
   order: readonly number[],
-  level: Level = "serializable",
+  level: SolverLevel = "serializable",
   time: TimeOrder = "any",
 ): boolean {
   const history = txns.flatMap(([process, type, ...value]) => [

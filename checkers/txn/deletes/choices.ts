@@ -8,22 +8,22 @@
 import { type NullRead } from "./sources.ts";
 
 /** The source of each read, both identified by their micro-operations. */
-export type Choice = ReadonlyMap<number, number>;
+export type SourceChoice = ReadonlyMap<number, number>;
 
 /** Sources that cannot all be right. */
 interface Conflict {
-  readonly choice: Choice;
+  readonly choice: SourceChoice;
   /** The reads from which the conflict follows. */
   readonly reads: ReadonlySet<number>;
 }
 
-/** The outcome of {@linkcode Choices.next}. */
+/** The outcome of {@linkcode SourceChoices.next}. */
 export type Proposal =
-  | { readonly choice: Choice }
+  | { readonly choice: SourceChoice }
   | { readonly unexplained: readonly NullRead[] };
 
 /** Proposes choices until the conflicts rule out all of them. */
-export class Choices {
+export class SourceChoices {
   /** The conflicts, each listed under its last read. */
   readonly #conflicts = new Map<number, Conflict[]>();
   /**
@@ -48,7 +48,7 @@ export class Choices {
   }
 
   /** Records that the sources of a nonempty choice cannot all be right. */
-  exclude(choice: Choice): void {
+  exclude(choice: SourceChoice): void {
     add(this.#conflicts, { choice, reads: new Set(choice.keys()) });
   }
 

@@ -13,7 +13,7 @@ import { operationsOf } from "../../findings/instance.ts";
 import { type CheckResult } from "../../result.ts";
 import { prohibitedBy } from "../result.ts";
 import { type Transactions } from "../transactions.ts";
-import { type Choice, Choices } from "./choices.ts";
+import { type SourceChoice, SourceChoices } from "./choices.ts";
 import { Excerpts } from "./excerpts.ts";
 import { limitResult, unexplainedResult } from "./results.ts";
 import { type MayStartEmpty, type NullRead, nullReads } from "./sources.ts";
@@ -39,7 +39,7 @@ export interface ModelResult extends Analysis {
 }
 
 /** The checks on which the search relies. */
-export interface Checks {
+export interface DeleteChecks {
   /** Checks a history of unique writes. */
   readonly unique: (txns: Transactions) => ModelResult;
   /** Checks the original history, but ignores the ambiguous reads of null. */
@@ -57,7 +57,7 @@ export function checkDeletes(
   txns: Transactions,
   model: string,
   mayStartEmpty: MayStartEmpty,
-  checks: Checks,
+  checks: DeleteChecks,
 ): CheckResult {
   const prohibited = prohibitedBy({ consistencyModels: [model] });
   const reads = nullReads(txns, prohibited, mayStartEmpty);
@@ -72,7 +72,7 @@ interface Attempt {
 
 /** Sources that cause a violation, and the transactions of that violation. */
 interface Refuted {
-  readonly choice: Choice;
+  readonly choice: SourceChoice;
   readonly members: readonly number[];
 }
 
@@ -86,14 +86,14 @@ class Search {
     private readonly model: string,
     private readonly prohibited: ReadonlySet<string>,
     private readonly reads: readonly NullRead[],
-    private readonly checks: Checks,
+    private readonly checks: DeleteChecks,
   ) {
     this.#excerpts = new Excerpts(txns, reads);
     this.#work = WORK_LIMIT + FULL_CHECKS * txns.key.length;
   }
 
   run(): CheckResult {
-    const choices = new Choices(this.reads, (work) => this.#spend(work));
+    const choices = new SourceChoices(this.reads, (work) => this.#spend(work));
     let proposal = choices.next();
     let attempt = proposal && "choice" in proposal
       ? this.#check(proposal.choice)
@@ -124,7 +124,7 @@ class Search {
     return this.#work > 0;
   }
 
-  #check(choice: Choice, members?: ReadonlySet<number>): Attempt {
+  #check(choice: SourceChoice, members?: ReadonlySet<number>): Attempt {
     const { txns, origins } = this.#excerpts.of(choice, members);
     this.#spend(txns.key.length + CHECK_COST);
     const { result, anomalies } = this.checks.unique(txns);
@@ -141,14 +141,14 @@ class Search {
    * usually be reproduced with nearby transactions, which is much cheaper than
    * checking the whole history.
    */
-  #conflictsIn(choice: Choice, { violations }: Attempt): Refuted[] {
+  #conflictsIn(choice: SourceChoice, { violations }: Attempt): Refuted[] {
     const conflicts = violations
       .flatMap((violation) => this.#reproduce(choice, violation) ?? []);
     return conflicts.length > 0 ? conflicts : [this.#refute(choice)];
   }
 
   /** Returns a small conflict in a choice that causes a violation. */
-  #refute(choice: Choice, members?: ReadonlySet<number>): Refuted {
+  #refute(choice: SourceChoice, members?: ReadonlySet<number>): Refuted {
     const minimal = this.#minimize(choice, members);
     const [violation = []] = this.#check(minimal, members).violations;
     return { choice: minimal, members: violation };
@@ -156,7 +156,7 @@ class Search {
 
   /** Finds the conflict behind a violation among the transactions near it. */
   #reproduce(
-    choice: Choice,
+    choice: SourceChoice,
     violation: readonly number[],
   ): Refuted | undefined {
     const { start, count } = this.txns;
@@ -179,7 +179,7 @@ class Search {
   }
 
   /** Removes the sources that a violation does not need. */
-  #minimize(choice: Choice, members?: ReadonlySet<number>): Choice {
+  #minimize(choice: SourceChoice, members?: ReadonlySet<number>): SourceChoice {
     let needed = choice;
     const remove = (steps: readonly number[]): void => {
       if (steps.length === 0 || this.#work <= 0) return;

@@ -10,7 +10,7 @@ import {
   type Transactions,
   transactions,
 } from "../transactions.ts";
-import { type Choice } from "./choices.ts";
+import { type SourceChoice } from "./choices.ts";
 import { INITIAL_STATE, type NullRead } from "./sources.ts";
 
 /** Some transactions of a history, with unique writes in place of deletes. */
@@ -39,7 +39,7 @@ export class Excerpts {
   }
 
   /** Returns the transactions, together with those whose writes they read. */
-  withWriters(members: readonly number[], choice: Choice): Set<number> {
+  withWriters(members: readonly number[], choice: SourceChoice): Set<number> {
     const { start } = this.txns;
     const result = new Set(members);
     for (const txn of members) {
@@ -57,7 +57,7 @@ export class Excerpts {
    *
    * @param members the transactions to keep. The default is all of them.
    */
-  of(choice: Choice, members?: ReadonlySet<number>): Excerpt {
+  of(choice: SourceChoice, members?: ReadonlySet<number>): Excerpt {
     const { events, ops, invocations } = this.txns;
     const history: Op[] = [];
     const origins: number[] = [];
@@ -77,7 +77,7 @@ export class Excerpts {
 
   #stepsOf(
     txn: number,
-    choice: Choice,
+    choice: SourceChoice,
     members: ReadonlySet<number> | undefined,
   ): unknown[][] {
     const { start, isWrite, key, keys, version, values } = this.txns;
@@ -101,7 +101,7 @@ export class Excerpts {
   }
 
   /** Returns the writers of the value that a read returned. */
-  #writersOf(step: number, choice: Choice): readonly number[] {
+  #writersOf(step: number, choice: SourceChoice): readonly number[] {
     const { start, isWrite, version } = this.txns;
     if (isWrite[step] === 1) return [];
     const source = choice.get(step) ?? INITIAL_STATE;

@@ -10,8 +10,8 @@
  */
 import { NIL, type Transactions } from "../transactions.ts";
 import {
-  type Candidate,
   candidatesOf,
+  type CandidateTransaction,
   type Move,
   SerialExecution,
 } from "./serial_execution.ts";
@@ -34,7 +34,7 @@ const MAX_CONCURRENT = 128;
 /** A point of the search. */
 interface Position {
   /** The transactions that may come next, in order of completion. */
-  readonly open: readonly Candidate[];
+  readonly open: readonly CandidateTransaction[];
   /** The number of transactions that have begun. */
   readonly begun: number;
   /** The number of moves so far. */
@@ -72,7 +72,7 @@ class OrderSearch {
   #steps = 0;
 
   constructor(
-    private readonly candidates: readonly Candidate[],
+    private readonly candidates: readonly CandidateTransaction[],
     private readonly execution: SerialExecution,
   ) {}
 
@@ -123,7 +123,7 @@ class OrderSearch {
 
   /** Adds to `open` the transactions that begin before any open one ends. */
   #positionWith(
-    open: Candidate[],
+    open: CandidateTransaction[],
     begun: number,
     origin?: Position["origin"],
   ): Position {
@@ -138,7 +138,9 @@ class OrderSearch {
   }
 }
 
-function* movesOf(open: readonly Candidate[]): Generator<Move, undefined> {
+function* movesOf(
+  open: readonly CandidateTransaction[],
+): Generator<Move, undefined> {
   // Skipping changes no key, so it can wait until the transaction is due.
   if (open[0].isIndeterminate) yield { txn: open[0], commits: false };
   for (const txn of open) yield { txn, commits: true };

@@ -8,7 +8,7 @@ import { Status } from "../../findings/anomalies.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /** A transaction that may have committed. */
-export interface Candidate {
+export interface CandidateTransaction {
   /** The position of its invocation among the events. */
   readonly begin: number;
   /** The position of its completion, or the number of events if it has none. */
@@ -22,7 +22,7 @@ export interface Candidate {
 
 /** The execution of a transaction, or the decision that it had no effect. */
 export interface Move {
-  readonly txn: Candidate;
+  readonly txn: CandidateTransaction;
   readonly commits: boolean;
 }
 
@@ -30,7 +30,7 @@ export interface Move {
 const UNKNOWN_VALUE = -2;
 
 /** Returns the transactions that did not fail, in order of invocation. */
-export function candidatesOf(txns: Transactions): Candidate[] {
+export function candidatesOf(txns: Transactions): CandidateTransaction[] {
   const { count, events, status, start, isWrite, key } = txns;
   const ends = new Int32Array(count).fill(events.length);
   events.forEach((event, position) => {
@@ -70,7 +70,7 @@ export class SerialExecution {
 
   constructor(
     private readonly txns: Transactions,
-    candidates: readonly Candidate[],
+    candidates: readonly CandidateTransaction[],
     mayStartEmpty: (key: number) => boolean,
   ) {
     const { events, keys, keyOf, key, version, isWrite } = txns;
@@ -142,7 +142,7 @@ export class SerialExecution {
       .forEach((replaced, i) => this.#store(key[txn.writes[i]], replaced));
   }
 
-  #setDone({ begin, reads }: Candidate, isDone: boolean): void {
+  #setDone({ begin, reads }: CandidateTransaction, isDone: boolean): void {
     const { version } = this.txns;
     this.#isDone[begin] = Number(isDone);
     this.hash ^= scramble(begin + 1);
@@ -167,19 +167,19 @@ export class SerialExecution {
 
 /** A list of transactions that skips the finished ones. */
 class Queue {
-  readonly #txns: Candidate[] = [];
-  readonly #positions = new Map<Candidate, number>();
+  readonly #txns: CandidateTransaction[] = [];
+  readonly #positions = new Map<CandidateTransaction, number>();
   /** The position before which all transactions are finished. */
   #head = 0;
 
   constructor(private readonly isDone: Uint8Array) {}
 
-  add(txn: Candidate): void {
+  add(txn: CandidateTransaction): void {
     this.#positions.set(txn, this.#txns.length);
     this.#txns.push(txn);
   }
 
-  first(except?: Candidate): Candidate | undefined {
+  first(except?: CandidateTransaction): CandidateTransaction | undefined {
     for (let i = this.#head; i < this.#txns.length; i++) {
       const txn = this.#txns[i];
       const isDone = this.isDone[txn.begin] === 1;
@@ -189,7 +189,7 @@ class Queue {
     return undefined;
   }
 
-  rewindTo(txn: Candidate): void {
+  rewindTo(txn: CandidateTransaction): void {
     this.#head = Math.min(this.#head, this.#positions.get(txn) ?? Infinity);
   }
 }

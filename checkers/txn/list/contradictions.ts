@@ -56,7 +56,7 @@ export function addWriteOrder(lists: ListVersions, edges: EdgeList): void {
  * The outcome of searching for other version orders, which happens when the
  * orders inferred from the longest reads produce a write cycle.
  */
-export interface Choice {
+export interface OrderChoice {
   /** The number of keys with contradictory reads. */
   readonly keys: number;
   /**
@@ -92,7 +92,7 @@ export function keepCertainOrders(lists: ListVersions): void {
 export function chooseOrders(
   lists: ListVersions,
   prohibited: ReadonlySet<string>,
-): Choice | undefined {
+): OrderChoice | undefined {
   const hasWriteCycle = () => {
     const graph = writeGraph(lists, prohibited);
     return components(graph, ~0).sizes.some((size) => size > 1);
@@ -277,7 +277,7 @@ function commonPrefix(orders: Orders): number[] {
  */
 export function withChoice(
   result: CheckResult,
-  { keys, isLongestRight }: Choice,
+  { keys, isLongestRight }: OrderChoice,
 ): CheckResult {
   const { ignores = [] } = result.asMaelstrom ?? {};
   if (result.valid !== false) {

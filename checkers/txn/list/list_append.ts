@@ -32,9 +32,9 @@ import { withStatementTimes } from "../statement_times.ts";
 import { findCausality } from "./causal.ts";
 import {
   addWriteOrder,
-  type Choice,
   chooseOrders,
   keepCertainOrders,
+  type OrderChoice,
   perhapsUndone,
   permitsAbortedReads,
   withChoice,
@@ -255,7 +255,7 @@ class ListAppend {
    */
   #findCycles(
     prohibited: ReadonlySet<string>,
-  ): { edges: EdgeList; caveats: SearchCaveats; choice?: Choice } {
+  ): { edges: EdgeList; caveats: SearchCaveats; choice?: OrderChoice } {
     const { txns, isPossible } = this.lists;
     const allowsAbortedReads = permitsAbortedReads(prohibited);
     if (

@@ -5,7 +5,7 @@ import { IntList } from "../../dependencies/graph.ts";
  * A list of reads or writes, each with its key and version, sorted by
  * transaction.
  */
-export class Accesses {
+export class VersionAccesses {
   readonly txn = new IntList();
   readonly key = new IntList();
   readonly version = new IntList();

@@ -49,7 +49,7 @@ const strong = [
 /**
  * The verdicts on models that the known dependencies alone could not settle.
  */
-export interface Decision {
+export interface ModelDecisions {
   /** The names of the undecided models, followed by the reason if known. */
   readonly undecided: readonly string[];
   /** Whether `causal-cerone` is satisfied. */
@@ -69,7 +69,7 @@ export function decideModels(
   options: TxnOptions,
   anomalies: Anomalies,
   replaced: () => Iterable<Replaced>,
-): Decision {
+): ModelDecisions {
   const prohibited = prohibitedBy(options);
   const isViolated = () => anomalies.hasAny(prohibited);
   const order = decideOrder(txns, registers, prohibited);

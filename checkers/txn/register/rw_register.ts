@@ -40,12 +40,12 @@ import { type CheckResult } from "../../result.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
 import { reported } from "../../findings/stories.ts";
 import { brief, show } from "../../findings/words.ts";
-import { Accesses } from "./accesses.ts";
+import { VersionAccesses } from "./accesses.ts";
 import {
   findSingleObjectAnomalies,
   singleObjectAnomalies,
 } from "../single_objects.ts";
-import { decideModels, type Decision } from "./decisions.ts";
+import { decideModels, type ModelDecisions } from "./decisions.ts";
 import { checkDeletes, type ModelResult } from "../deletes/deletes.ts";
 import { hasDeletes, type MayStartEmpty } from "../deletes/sources.ts";
 import { checkTransactions, type ModelCheck } from "../each_model.ts";
@@ -248,13 +248,13 @@ function checkModel(
 class RwRegister {
   readonly #anomalies: Anomalies;
   /** The reads of committed transactions, except reads of their own writes. */
-  readonly #reads = new Accesses();
+  readonly #reads = new VersionAccesses();
   /**
    * Each transaction's last write to each key, if the transaction took effect.
    */
-  readonly #writes = new Accesses();
+  readonly #writes = new VersionAccesses();
   /** Versions that transactions read before they wrote the same key. */
-  readonly #replaced = new Accesses();
+  readonly #replaced = new VersionAccesses();
   /** The final writes that replaced those versions, in the same order. */
   readonly #replacing = new IntList();
   /** The ww edges from intermediate versions, which Elle omits. */
@@ -369,7 +369,10 @@ class RwRegister {
    * appears only when the possible orders of several keys are considered
    * together.
    */
-  #decide(options: TxnOptions, prohibited: ReadonlySet<string>): Decision {
+  #decide(
+    options: TxnOptions,
+    prohibited: ReadonlySet<string>,
+  ): ModelDecisions {
     if (this.#anomalies.hasAny(prohibited)) {
       return { undecided: [], isCausal: false, inferred: [] };
     }

@@ -15,7 +15,7 @@ import {
 import { type Registers } from "./registers.ts";
 import { minimalCore } from "../solver/core.ts";
 import { decide } from "../solver/decide.ts";
-import { type Level, type Problem } from "../solver/problem.ts";
+import { type Problem, type SolverLevel } from "../solver/problem.ts";
 import { prove, typeOfProof } from "../solver/prove.ts";
 import { ProofFormatter } from "../solver/explain_proof.ts";
 import { type Transactions } from "../transactions.ts";
@@ -27,7 +27,7 @@ import { type Transactions } from "../transactions.ts";
 type Time = "any" | "process" | "key-realtime" | "realtime";
 
 interface Requirement {
-  readonly level: Level;
+  readonly level: SolverLevel;
   readonly time: Time;
 }
 
@@ -36,7 +36,7 @@ interface Requirement {
  * anomalies.
  */
 function requirementsOf(prohibited: ReadonlySet<string>): Requirement[] {
-  const find = (level: Level, anomaly: string): Requirement[] =>
+  const find = (level: SolverLevel, anomaly: string): Requirement[] =>
     prohibited.has(`${anomaly}-realtime`)
       ? [{ level, time: "realtime" }]
       : prohibited.has(`${anomaly}-key-realtime`)
@@ -144,7 +144,7 @@ const orders = {
   "realtime": { prefix: "strong-", add: addRealtimeOrder },
 } as const;
 
-const nameOf = (level: Level, time: Time) =>
+const nameOf = (level: SolverLevel, time: Time) =>
   level === "serializable" && time === "realtime"
     ? "strict-serializable"
     : orders[time].prefix + level;

@@ -42,7 +42,7 @@ import { INITIAL, type Registers } from "./registers.ts";
 import { transactionOf } from "../transactions.ts";
 
 /** The visibility levels, from weakest to strongest. */
-export type Level = "monotonic" | "atomic" | "causal";
+export type VisibilityLevel = "monotonic" | "atomic" | "causal";
 
 /** The verdicts on the requested models. */
 export interface WeakDecision {
@@ -68,7 +68,7 @@ export type Violations = readonly (readonly WeakStep[])[];
  */
 export function violations(
   registers: Registers,
-  level: Level,
+  level: VisibilityLevel,
   before?: Int32Array,
 ): Violations | undefined {
   const pairs = certainPairs(registers, before);

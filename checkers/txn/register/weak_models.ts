@@ -16,13 +16,13 @@ import { NIL, transactionOf, type Transactions } from "../transactions.ts";
 import { stepOf, type WeakStep } from "./pairs.ts";
 import {
   knownPaths,
-  type Level,
   violations,
+  type VisibilityLevel,
   type WeakDecision,
 } from "./weak.ts";
 
 interface Model {
-  readonly level: Level;
+  readonly level: VisibilityLevel;
   readonly hasSessions: boolean;
   /** The anomaly type of the model's violations. */
   readonly anomaly: string;

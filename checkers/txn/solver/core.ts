@@ -10,7 +10,7 @@ import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, IntList } from "../../dependencies/graph.ts";
 import { INITIAL } from "../register/registers.ts";
 import { decide } from "./decide.ts";
-import { type Edge, type Level, type Problem } from "./problem.ts";
+import { type Problem, type SolverEdge, type SolverLevel } from "./problem.ts";
 
 /** An unsatisfiable subproblem. */
 export interface Core {
@@ -31,8 +31,8 @@ const BUDGET = 1_000_000;
  */
 export function minimalCore(
   problem: Problem,
-  level: Level,
-  cycles: readonly (readonly Edge[])[],
+  level: SolverLevel,
+  cycles: readonly (readonly SolverEdge[])[],
 ): Core {
   const isImpossible = (core: Core) =>
     decide(core.problem, level, BUDGET).valid === false;
@@ -63,7 +63,7 @@ export function minimalCore(
  */
 function membersOf(
   { registers }: Problem,
-  cycles: readonly (readonly Edge[])[],
+  cycles: readonly (readonly SolverEdge[])[],
 ): number[] {
   const { readStart, readKey, readFrom } = registers;
   const members = new Set<number>();

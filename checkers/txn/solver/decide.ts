@@ -21,12 +21,12 @@
  * @module
  */
 import {
-  type Edge,
   IndexedProblem,
   isWitness,
-  type Level,
-  type Pair,
   type Problem,
+  type SolverEdge,
+  type SolverLevel,
+  type WriterPair,
 } from "./problem.ts";
 import { isExhausted } from "./limits.ts";
 import { Sat } from "./sat.ts";
@@ -44,7 +44,10 @@ export type Decision =
    * A set of cycles such that every order contains at least one. Each edge is
    * either unconditional or depends on the order of two writers of a key.
    */
-  | { readonly valid: false; readonly cycles: readonly (readonly Edge[])[] }
+  | {
+    readonly valid: false;
+    readonly cycles: readonly (readonly SolverEdge[])[];
+  }
   | { readonly valid: "unknown"; readonly why: string };
 
 /**
@@ -63,7 +66,7 @@ const STEPS_PER_STORED_EDGE = 30;
 /** Decides a problem within a budget. Only a deadline can vary the result. */
 export function decide(
   problem: Problem,
-  level: Level,
+  level: SolverLevel,
   budget = BUDGET,
 ): Decision {
   const situation = new IndexedProblem(problem, level);
@@ -132,12 +135,12 @@ class Choices {
    * first.
    */
   readonly #variables = new Map<string, number>();
-  readonly #pairs: Pair[] = [];
+  readonly #pairs: WriterPair[] = [];
   /** The cycle that each clause excludes, by clause number. */
-  readonly #cycles = new Map<number, readonly Edge[]>();
+  readonly #cycles = new Map<number, readonly SolverEdge[]>();
 
   /** The explanations of the inferred unit clauses, by clause number. */
-  readonly #certain = new Map<number, () => (readonly Edge[])[]>();
+  readonly #certain = new Map<number, () => (readonly SolverEdge[])[]>();
   /**
    * Each transaction's position in the guessed commit order. It determines
    * which value the SAT solver tries first for a new variable.
@@ -157,7 +160,7 @@ class Choices {
     return this.#sat.steps;
   }
 
-  made(): Pair[] {
+  made(): WriterPair[] {
     return this.#pairs.map(([a, b], v) =>
       this.#sat.isTrue(v) ? [a, b] : [b, a]
     );
@@ -167,7 +170,7 @@ class Choices {
    * Adds a clause that requires at least one of the cycle's assumptions to be
    * false.
    */
-  exclude(cycle: readonly Edge[]): void {
+  exclude(cycle: readonly SolverEdge[]): void {
     const literals = cycle.flatMap(({ given }) =>
       given === undefined ? [] : [this.#literal(given) ^ 1]
     );
@@ -189,7 +192,7 @@ class Choices {
     return this.#sat.solve(limit);
   }
 
-  core(): (readonly Edge[])[] {
+  core(): (readonly SolverEdge[])[] {
     return this.#sat.core().flatMap((clause) => {
       const cycle = this.#cycles.get(clause);
       if (cycle !== undefined) return [cycle];
@@ -197,8 +200,8 @@ class Choices {
     });
   }
 
-  #literal([a, b]: Pair): number {
-    const pair: Pair = a < b ? [a, b] : [b, a];
+  #literal([a, b]: WriterPair): number {
+    const pair: WriterPair = a < b ? [a, b] : [b, a];
     const name = pair.join();
     let variable = this.#variables.get(name);
     if (variable === undefined) {

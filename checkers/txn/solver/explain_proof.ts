@@ -13,7 +13,7 @@ import { type CycleStep } from "../../result.ts";
 import { brief } from "../../findings/words.ts";
 import { type Registers } from "../register/registers.ts";
 import { NIL, type Transactions } from "../transactions.ts";
-import { type Edge } from "./problem.ts";
+import { type SolverEdge } from "./problem.ts";
 import { cyclesOf, type Proof, stepOf } from "./prove.ts";
 
 /**
@@ -23,7 +23,7 @@ import { cyclesOf, type Proof, stepOf } from "./prove.ts";
  */
 export class ProofFormatter {
   /** The cycle that best shows what happened. */
-  readonly #evidence: readonly Edge[];
+  readonly #evidence: readonly SolverEdge[];
   /** The transactions of the proof, in the order of their names. */
   readonly #named: readonly number[];
 
@@ -78,7 +78,7 @@ export class ProofFormatter {
    * Either one writer ended before the other began, or they overlapped and a
    * transaction that began after both of them read the second one's value.
    */
-  #isApparent(cycle: readonly Edge[]): boolean {
+  #isApparent(cycle: readonly SolverEdge[]): boolean {
     const precedes = (a: number, b: number): boolean =>
       endsBefore(this.txns, this.#txn(a), this.#txn(b));
     return cycle.every(({ given, key }) => {
@@ -123,7 +123,7 @@ export class ProofFormatter {
     ];
   }
 
-  #cycle(cycle: readonly Edge[], indent: string): string[] {
+  #cycle(cycle: readonly SolverEdge[], indent: string): string[] {
     return cycle.map((edge, i) => {
       const isLast = i === cycle.length - 1;
       return `${indent}- ${isLast && i > 0 ? "but " : ""}` +
@@ -132,7 +132,7 @@ export class ProofFormatter {
     });
   }
 
-  #step(edge: Edge): CycleStep {
+  #step(edge: SolverEdge): CycleStep {
     const { from, to, rel } = stepOf(edge);
     const [a, b] = [this.#name(from), this.#name(to)];
     const operation = this.#op(from).index;
@@ -168,7 +168,7 @@ export class ProofFormatter {
    * Returns the value that the source of an rw edge read before the target
    * overwrote it.
    */
-  #readBefore({ from, to, given }: Edge, key: number): unknown {
+  #readBefore({ from, to, given }: SolverEdge, key: number): unknown {
     const writers = this.#sources(from, key);
     const before = given === undefined ? undefined : this.numbers[given[0]];
     const writer = writers.find((candidate) => candidate === before) ??

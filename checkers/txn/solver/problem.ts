@@ -27,7 +27,7 @@ import { EdgeList, Graph } from "../../dependencies/graph.ts";
 import { INITIAL, type Registers } from "../register/registers.ts";
 
 /** The isolation level, which determines whether begin and commit coincide. */
-export type Level = "serializable" | "snapshot-isolation";
+export type SolverLevel = "serializable" | "snapshot-isolation";
 
 /** The input of the solver. */
 export interface Problem {
@@ -79,7 +79,7 @@ export class IndexedProblem {
   /** The known predecessors of each transaction, labeled with the reason. */
   readonly before: Graph;
 
-  constructor(readonly problem: Problem, readonly level: Level) {
+  constructor(readonly problem: Problem, readonly level: SolverLevel) {
     const { count, keyCount, readStart, readKey, readFrom } = problem.registers;
     const { writeStart, writeKey } = problem.registers;
     this.count = count;
@@ -153,7 +153,7 @@ export class IndexedProblem {
 }
 
 /** A dependency between two transactions, which may be conditional. */
-export interface Edge {
+export interface SolverEdge {
   readonly from: number;
   readonly to: number;
   /** A single `Rel` label. */
@@ -167,11 +167,11 @@ export interface Edge {
    * The order of two writers on which the edge depends. Absent if the edge is
    * unconditional.
    */
-  readonly given?: Pair;
+  readonly given?: WriterPair;
 }
 
 /** An ordered pair of writers of the same key. */
-export type Pair = readonly [before: number, after: number];
+export type WriterPair = readonly [before: number, after: number];
 
 /**
  * Checks whether an order of moments is a valid execution by replaying it. The

@@ -13,19 +13,19 @@ import {
   type RelName,
 } from "../../dependencies/cycles.ts";
 import {
-  type Edge,
   IndexedProblem,
-  type Level,
-  type Pair,
   type Problem,
+  type SolverEdge,
+  type SolverLevel,
+  type WriterPair,
 } from "./problem.ts";
 
 /** A cycle whose edges may depend on the order of two writers. */
-type Cycle = readonly Edge[];
+type Cycle = readonly SolverEdge[];
 
 /** The inferred order of two writers of a key. */
 interface Inference {
-  readonly pair: Pair;
+  readonly pair: WriterPair;
   /** The cycle that the opposite order would create. */
   readonly otherwise: Cycle;
 }
@@ -36,14 +36,18 @@ export interface Proof {
   readonly end:
     | { readonly cycle: Cycle }
     /** A case split on the order of a pair of writers. */
-    | { readonly pair: Pair; readonly before: Proof; readonly after: Proof };
+    | {
+      readonly pair: WriterPair;
+      readonly before: Proof;
+      readonly after: Proof;
+    };
 }
 
 /**
  * Returns a proof that the problem is unsatisfiable, or undefined if the
  * problem has a solution.
  */
-export function prove(problem: Problem, level: Level): Proof | undefined {
+export function prove(problem: Problem, level: SolverLevel): Proof | undefined {
   return new Prover(new IndexedProblem(problem, level)).prove([]);
 }
 
@@ -80,7 +84,7 @@ export function typeOfProof(proof: Proof): string {
   return `${kind}${suffix}`;
 }
 
-export function stepOf({ from, to, rel }: Edge): CycleEdge {
+export function stepOf({ from, to, rel }: SolverEdge): CycleEdge {
   return { from, to, rel: nameOf(rel) };
 }
 
@@ -98,15 +102,18 @@ function nameOf(rel: number): RelName {
 const SPLIT_CANDIDATES = 8;
 
 class Prover {
-  readonly #pairs: readonly Pair[];
-  readonly #certain: readonly Edge[];
+  readonly #pairs: readonly WriterPair[];
+  readonly #certain: readonly SolverEdge[];
 
   constructor(private readonly s: IndexedProblem) {
     this.#pairs = this.#writers();
     this.#certain = this.#certainEdges();
   }
 
-  prove(given: readonly Pair[], tried = SPLIT_CANDIDATES): Proof | undefined {
+  prove(
+    given: readonly WriterPair[],
+    tried = SPLIT_CANDIDATES,
+  ): Proof | undefined {
     const orders = [...given];
     const inferred: Inference[] = [];
     for (;;) {
@@ -117,7 +124,9 @@ class Prover {
         !orders.some((pair) => pair.includes(a) && pair.includes(b))
       );
       let best: Inference | undefined;
-      for (const pair of open.flatMap(([a, b]): Pair[] => [[a, b], [b, a]])) {
+      for (
+        const pair of open.flatMap(([a, b]): WriterPair[] => [[a, b], [b, a]])
+      ) {
         const [after, before] = pair;
         const otherwise = this.#shortest([...edges, ...this.#given(pair)]);
         if (otherwise === undefined) continue;
@@ -134,8 +143,8 @@ class Prover {
 
   #split(
     inferred: readonly Inference[],
-    orders: readonly Pair[],
-    open: readonly Pair[],
+    orders: readonly WriterPair[],
+    open: readonly WriterPair[],
     tried: number,
   ): Proof | undefined {
     let best: Proof | undefined;
@@ -150,9 +159,9 @@ class Prover {
   }
 
   /** Returns the pairs of transactions that wrote the same key. */
-  #writers(): Pair[] {
+  #writers(): WriterPair[] {
     const { count } = this.s;
-    const pairs: Pair[] = [];
+    const pairs: WriterPair[] = [];
     for (let b = 0; b < count; b++) {
       for (let a = 0; a < b; a++) {
         if (this.#shared(a, b).length > 0) pairs.push([a, b]);
@@ -181,9 +190,9 @@ class Prover {
     );
   }
 
-  #certainEdges(): Edge[] {
+  #certainEdges(): SolverEdge[] {
     const { s } = this;
-    const edges: Edge[] = [];
+    const edges: SolverEdge[] = [];
     s.problem.known.forEach((from, to, rel) => {
       edges.push({ from, to, rel, key: -1 });
       if (rel === Rel.ww) edges.push(...this.#consequences([from, to]));
@@ -204,12 +213,12 @@ class Prover {
     return edges;
   }
 
-  #edges(orders: readonly Pair[]): Edge[] {
+  #edges(orders: readonly WriterPair[]): SolverEdge[] {
     return [...this.#certain, ...orders.flatMap((pair) => this.#given(pair))];
   }
 
   /** Returns the edges that follow from an order of two writers. */
-  #given(given: Pair): Edge[] {
+  #given(given: WriterPair): SolverEdge[] {
     const [a, b] = given;
     const [first] = this.#shared(a, b);
     return [
@@ -222,7 +231,7 @@ class Prover {
    * Returns the rw edges from the readers of `a`'s versions to the later writer
    * `b`.
    */
-  #consequences([a, b]: Pair): Edge[] {
+  #consequences([a, b]: WriterPair): SolverEdge[] {
     return this.#shared(a, b).flatMap((version) =>
       [...this.#readers(version)].filter((reader) => reader !== b)
         .map((from) => ({
@@ -235,7 +244,7 @@ class Prover {
   }
 
   /** Finds a shortest cycle by breadth-first search from each transaction. */
-  #shortest(edges: readonly Edge[]): Cycle | undefined {
+  #shortest(edges: readonly SolverEdge[]): Cycle | undefined {
     const { s } = this;
     const next = Map.groupBy(
       edges,
@@ -243,8 +252,8 @@ class Prover {
     );
     let best: Cycle | undefined;
     for (let t = 0; t < s.count; t++) {
-      const cameBy = new Map<number, readonly Edge[]>();
-      const reach = (moment: number, path: readonly Edge[]) => {
+      const cameBy = new Map<number, readonly SolverEdge[]>();
+      const reach = (moment: number, path: readonly SolverEdge[]) => {
         if (!cameBy.has(moment)) cameBy.set(moment, path);
         const commit = s.commit(s.txnOf(moment));
         if (!cameBy.has(commit)) cameBy.set(commit, path);

@@ -11,7 +11,11 @@ import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
 import { PathFinder } from "../../dependencies/shortest_paths.ts";
 import { Clocks } from "./clocks.ts";
-import { type Edge, type IndexedProblem, type Pair } from "./problem.ts";
+import {
+  type IndexedProblem,
+  type SolverEdge,
+  type WriterPair,
+} from "./problem.ts";
 
 /** The inferred orders, or a proof that the problem has no solution. */
 export interface Saturation {
@@ -19,13 +23,13 @@ export interface Saturation {
    * The inferred orders. Each follows from the known edges and the earlier
    * inferences.
    */
-  readonly inferred: readonly Pair[];
+  readonly inferred: readonly WriterPair[];
   /**
    * The cycles that prove a contradiction, or an empty list if none was found.
    */
-  readonly contradiction: readonly (readonly Edge[])[];
+  readonly contradiction: readonly (readonly SolverEdge[])[];
   /** Returns the cycles that justify the inference with the given index. */
-  readonly explain: (inferred: number) => (readonly Edge[])[];
+  readonly explain: (inferred: number) => (readonly SolverEdge[])[];
   /**
    * The estimated position of each transaction, computed as its number of
    * ancestors minus its number of descendants. Undefined if saturation did not
@@ -55,9 +59,9 @@ export function saturate(situation: IndexedProblem): Saturation {
 
 /** The inferred order of two writers, with the reason. */
 interface Inference {
-  readonly pair: Pair;
+  readonly pair: WriterPair;
   /** The edge that would close a cycle under the opposite order. */
-  readonly closing: Edge;
+  readonly closing: SolverEdge;
   /**
    * The start of the path that `closing` would turn into a cycle. The path ends
    * at `to`. Both are moments (the begin or commit of a transaction).
@@ -92,7 +96,7 @@ class Saturator {
   }
 
   run(): Saturation {
-    let contradiction: Edge[][] = [];
+    let contradiction: SolverEdge[][] = [];
     let lateness: Float64Array | undefined;
     if (this.#size() <= MAX_PAIRS) {
       for (let pass = 0; pass < MAX_PASSES; pass++) {
@@ -244,7 +248,7 @@ class Saturator {
     const a = s.writerOf[v];
     const b = s.writerOf[w];
     const key = s.keyOf(v);
-    const given: Pair = [b, a];
+    const given: WriterPair = [b, a];
     if (this.#isBefore(s.begin(a), s.commit(b))) {
       const closing = { from: b, to: a, rel: Rel.ww, key, given };
       this.#conclude(v, b, closing, s.begin(a), s.commit(b), known);
@@ -268,7 +272,7 @@ class Saturator {
   #conclude(
     v: number,
     b: number,
-    closing: Edge,
+    closing: SolverEdge,
     from: number,
     to: number,
     known: number,
@@ -296,7 +300,7 @@ class Saturator {
    * Returns a cycle of the graph, followed by the cycles that justify its
    * inferred edges.
    */
-  #contradict(order: Int32Array): Edge[][] {
+  #contradict(order: Int32Array): SolverEdge[][] {
     const { size, start, to } = this.#graph;
     const isOutside = new Uint8Array(size);
     for (const v of order) isOutside[v] = 1;
@@ -316,8 +320,8 @@ class Saturator {
     return [cycle, ...this.#explain(this.#used(cycle))];
   }
 
-  #explain(inferences: Iterable<number>): Edge[][] {
-    const cycles: Edge[][] = [];
+  #explain(inferences: Iterable<number>): SolverEdge[][] {
+    const cycles: SolverEdge[][] = [];
     const needed = new Set(inferences);
     for (const i of needed) {
       const { from, to, closing, known } = this.#inferences[i];
@@ -328,9 +332,9 @@ class Saturator {
     return cycles;
   }
 
-  readonly #inferenceOf = new Map<Edge, number>();
+  readonly #inferenceOf = new Map<SolverEdge, number>();
 
-  #used(cycle: readonly Edge[]): number[] {
+  #used(cycle: readonly SolverEdge[]): number[] {
     return cycle.flatMap((edge) => this.#inferenceOf.get(edge) ?? []);
   }
 
@@ -339,7 +343,7 @@ class Saturator {
    *
    * @param known the number of inferences whose edges may be used
    */
-  #path(from: number, to: number, known: number): Edge[] {
+  #path(from: number, to: number, known: number): SolverEdge[] {
     this.#paths ??= new PathFinder(this.#graph);
     const way = this.#paths.shortest(
       from,
@@ -351,7 +355,7 @@ class Saturator {
       .filter(({ rel }) => rel !== 0);
   }
 
-  #edgeOf(u: number, v: number, label: number): Edge {
+  #edgeOf(u: number, v: number, label: number): SolverEdge {
     const { s } = this;
     const [from, to] = [s.txnOf(u), s.txnOf(v)];
     if (label >= 0) return { from, to, rel: label & 31, key: (label >> 5) - 1 };

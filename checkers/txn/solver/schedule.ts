@@ -23,7 +23,11 @@
 import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph, IntList } from "../../dependencies/graph.ts";
 import { INITIAL } from "../register/registers.ts";
-import { type Edge, type IndexedProblem, type Pair } from "./problem.ts";
+import {
+  type IndexedProblem,
+  type SolverEdge,
+  type WriterPair,
+} from "./problem.ts";
 
 /** The result of one scheduling attempt. */
 export interface Schedule {
@@ -33,7 +37,7 @@ export interface Schedule {
    * The cycles that were found. If there are none, `order` is a valid
    * execution.
    */
-  readonly cycles: readonly (readonly Edge[])[];
+  readonly cycles: readonly (readonly SolverEdge[])[];
   /** The number of prerequisites that could not be met. */
   readonly violations: number;
   /** The work done, counted in visits to moments. */
@@ -55,7 +59,7 @@ const NONE = -1;
 export function schedule(
   situation: IndexedProblem,
   hint: Int32Array,
-  assumed: readonly Pair[],
+  assumed: readonly WriterPair[],
 ): Schedule {
   return new Scheduler(situation, assumed).run(hint);
 }
@@ -77,7 +81,7 @@ class Scheduler {
   /** The assumed predecessors of each transaction. */
   readonly #assumed: Graph;
   readonly #order = new IntList();
-  readonly #cycles: Edge[][] = [];
+  readonly #cycles: SolverEdge[][] = [];
   #violations = 0;
   /** The total number of edges in the recorded cycles. */
   #edges = 0;
@@ -91,7 +95,10 @@ class Scheduler {
   readonly #reasons: Prerequisite[] = [];
   #reason: Prerequisite = { rel: 0, version: NONE, before: NONE };
 
-  constructor(private readonly s: IndexedProblem, assumed: readonly Pair[]) {
+  constructor(
+    private readonly s: IndexedProblem,
+    assumed: readonly WriterPair[],
+  ) {
     const { keyCount } = s.problem.registers;
     this.#current = new Int32Array(keyCount).map((_, k) => s.initialOf(k));
     this.#writing = new Int32Array(keyCount).fill(NONE);
@@ -232,7 +239,7 @@ class Scheduler {
    */
   #addCycle(demanded: number): void {
     const { s } = this;
-    const cycle: Edge[] = [];
+    const cycle: SolverEdge[] = [];
     const top = this.#stack.length - 1;
     for (let i = this.#place[demanded]; i <= top; i++) {
       const to = s.txnOf(this.#stack[i]);

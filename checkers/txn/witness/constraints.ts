@@ -17,7 +17,7 @@
 import { IntList } from "../../dependencies/graph.ts";
 import { Status } from "../../findings/anomalies.ts";
 import { UNSEEN } from "../list/versions.ts";
-import { type Level } from "../solver/problem.ts";
+import { type SolverLevel } from "../solver/problem.ts";
 import { NIL } from "../transactions.ts";
 import { type Observations } from "./observations.ts";
 
@@ -65,7 +65,7 @@ export interface Constraints {
  */
 export function constraintsOf(
   observations: Observations,
-  level: Level,
+  level: SolverLevel,
 ): Constraints | undefined {
   return new Translation(observations, level).run();
 }
@@ -108,7 +108,7 @@ class Translation {
   readonly #ownKeys = new IntList();
   #isPossible = true;
 
-  constructor(private readonly observations: Observations, level: Level) {
+  constructor(private readonly observations: Observations, level: SolverLevel) {
     const { count, key, keys, values } = observations.txns;
     // Locks double the numbers of keys and of versions as well.
     const factor = level === "snapshot-isolation" ? 2 : 1;

@@ -6,7 +6,7 @@
  * @module
  */
 import { Status } from "../../findings/anomalies.ts";
-import { type Level } from "../solver/problem.ts";
+import { type SolverLevel } from "../solver/problem.ts";
 import { NIL } from "../transactions.ts";
 import { type Observations, type TimeOrder } from "./observations.ts";
 
@@ -25,7 +25,7 @@ type Replayed = Pick<Observations, "txns" | "zeros" | "lists">;
 export function isValidExecution(
   observations: Replayed,
   order: Int32Array,
-  level: Level,
+  level: SolverLevel,
   time: TimeOrder,
 ): boolean {
   const replay = new Replay(observations);

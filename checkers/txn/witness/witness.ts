@@ -15,7 +15,7 @@ import { Status } from "../../findings/anomalies.ts";
 import { happenedOf } from "../list/snapshots.ts";
 import { type ListVersions } from "../list/versions.ts";
 import { NOBODY, type RegisterVersions } from "../register/versions.ts";
-import { type Level } from "../solver/problem.ts";
+import { type SolverLevel } from "../solver/problem.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 import { constraintsOf } from "./constraints.ts";
 import { type Observations, type TimeOrder } from "./observations.ts";
@@ -23,7 +23,7 @@ import { isValidExecution } from "./replay.ts";
 import { searchOrder } from "./search.ts";
 import { sessionPredecessors, timingOf } from "./timing.ts";
 
-const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
+const levels: readonly SolverLevel[] = ["serializable", "snapshot-isolation"];
 
 /**
  * The time orders in the order in which they are tried. A stricter order is
@@ -33,7 +33,7 @@ const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
 const timeOrders: readonly TimeOrder[] = ["realtime", "process", "any"];
 
 /** The model that each kind of witness proves. */
-const provenModels: Readonly<Record<Level, Record<TimeOrder, string>>> = {
+const provenModels: Readonly<Record<SolverLevel, Record<TimeOrder, string>>> = {
   "serializable": {
     realtime: "strict-serializable",
     process: "strong-session-serializable",
@@ -122,7 +122,7 @@ function hasReadDependency({ txns, writer }: Observations): boolean {
 /** Returns the first of the time orders for which a witness is found. */
 function witnessedOrder(
   observations: Observations,
-  level: Level,
+  level: SolverLevel,
   times: readonly TimeOrder[],
 ): TimeOrder | undefined {
   const { txns } = observations;

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type Locator, type Page } from "playwright-core";
-import { type Answer, type Job } from "@glomers/lab/site";
+import { type WorkerJob, type WorkerReply } from "@glomers/lab/site";
 import { type Opened, type PageSettings } from "./chromium.ts";
 import { show, testPage, type TestSettings } from "./pages.ts";
 import { Site } from "./site.ts";
@@ -181,8 +181,10 @@ export async function repeat(words: string, cwd: string) {
 }
 
 /** Runs a job in one of the page's workers and returns its final message. */
-export const perform = async (page: Page, job: Job): Promise<Answer> =>
-  (await performAll(page, [job]))[0];
+export const perform = async (
+  page: Page,
+  job: WorkerJob,
+): Promise<WorkerReply> => (await performAll(page, [job]))[0];
 
 interface WorkerSettings {
   /** WebAssembly programs by file name. */
@@ -194,10 +196,10 @@ interface WorkerSettings {
 /** Runs several jobs in sequence in one worker. */
 export const performAll = (
   page: Page,
-  jobs: readonly Job[],
+  jobs: readonly WorkerJob[],
   { modules = {}, before = "" }: WorkerSettings = {},
-): Promise<Answer[]> =>
-  page.evaluate<Answer[]>(`(async () => {
+): Promise<WorkerReply[]> =>
+  page.evaluate<WorkerReply[]>(`(async () => {
     const compiled = {};
     for (const [name, bytes] of ${
     JSON.stringify(

@@ -11,7 +11,7 @@ import {
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { type Seeds, type Times } from "@glomers/search";
+import { type Seeds, type TimeQuantiles } from "@glomers/search";
 import { type Subject } from "../subjects.ts";
 import { Series, sweep } from "../sweep.ts";
 
@@ -155,8 +155,8 @@ export interface Figures {
    * `p99` and `max` are the highest values of any run. This field is absent if
    * no operation ended with `ok`.
    */
-  readonly latency?: Times;
-  readonly stable?: Times;
+  readonly latency?: TimeQuantiles;
+  readonly stable?: TimeQuantiles;
   /** The command that reproduces the first invalid run. */
   readonly example?: string;
 }
@@ -165,8 +165,8 @@ const mean = (values: readonly number[]) =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 function combineTimes(
-  times: readonly (Times | undefined)[],
-): Times | undefined {
+  times: readonly (TimeQuantiles | undefined)[],
+): TimeQuantiles | undefined {
   const present = times.filter((entry) => entry !== undefined);
   if (present.length === 0) return undefined;
   return {

@@ -15,7 +15,7 @@ import {
   RATE,
   TIME_LIMIT,
 } from "./grid.ts";
-import { type Times } from "@glomers/search";
+import { type TimeQuantiles } from "@glomers/search";
 import { type Subject } from "../subjects.ts";
 import { measuredAt } from "../measured_at.ts";
 
@@ -69,7 +69,7 @@ function bySpread(
   );
 }
 
-const span = (times: Times | undefined) =>
+const span = (times: TimeQuantiles | undefined) =>
   times === undefined
     ? "-"
     : `${formatNumber(times.median)} / ${formatNumber(times.p99)}`;

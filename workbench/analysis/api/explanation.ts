@@ -4,8 +4,8 @@
  * @module
  */
 export type {
+  CitedEvents,
   Damage,
-  Evidence,
   Explanation,
   FileSystemComparison,
   TimelineEntry,

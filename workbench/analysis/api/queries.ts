@@ -5,7 +5,7 @@
  * @module
  */
 export { type Add, amountOf, isCount, ledgerOf } from "../stores/ledger.ts";
-export { JournalView, Message } from "../causes/journal_view.ts";
+export { JournalMessage, JournalView } from "../causes/journal_view.ts";
 export { formatNodes } from "../causes/node_lists.ts";
 export { slowestStory } from "../values/slowest.ts";
 export { operationsOf } from "../causes/steps.ts";

@@ -6,7 +6,7 @@
  */
 import { type Fact, type MessagePattern } from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
-import { JournalView, type Message } from "./journal_view.ts";
+import { type JournalMessage, JournalView } from "./journal_view.ts";
 
 /** A message pattern that specifies senders and recipients. */
 type Pattern =
@@ -41,7 +41,7 @@ function isAbsent(
   const { from, to, type, value } = pattern;
   const { after = -Infinity, until = Infinity } = pattern;
   if (!journal.isComplete || from.length === 0 || to.length === 0) return false;
-  const mayMatch = (message: Message): boolean =>
+  const mayMatch = (message: JournalMessage): boolean =>
     after < message.sent && message.sent <= until &&
     (type === undefined || message.type === type) &&
     (value === undefined || !message.isReadable ||

@@ -11,7 +11,7 @@ import {
   ROUNDING,
   type RunDocument,
 } from "../run/document.ts";
-import { type Message } from "./journal_view.ts";
+import { type JournalMessage } from "./journal_view.ts";
 import { killAt, killsOf } from "./kills.ts";
 import { distinctNodes, formatNodes } from "./node_lists.ts";
 import { deliveredFact, droppedFact, faultFact } from "./steps.ts";
@@ -27,7 +27,10 @@ const AGENTS: ReadonlyMap<Fate, string> = new Map([
  * full. The only other way in which a message to a node is `undelivered` is a
  * kill that breaks its ordered link.
  */
-function overflowOf(run: RunDocument, message: Message): Fault | undefined {
+function overflowOf(
+  run: RunDocument,
+  message: JournalMessage,
+): Fault | undefined {
   const { fate, to, sent, ended } = message;
   if (fate !== "undelivered") return undefined;
   const kills = killsOf(run, to, sent - ROUNDING, ended + ROUNDING);
@@ -41,7 +44,7 @@ function overflowOf(run: RunDocument, message: Message): Fault | undefined {
 /** Returns a noun phrase for the thing that dropped a message, if it is known. */
 export function droppedBy(
   run: RunDocument,
-  message: Message,
+  message: JournalMessage,
 ): string | undefined {
   const fault = overflowOf(run, message);
   if (fault === undefined) return AGENTS.get(message.fate);
@@ -53,7 +56,7 @@ export function droppedBy(
  * Returns the facts that a message was dropped or arrived while its recipient
  * was down.
  */
-export function lossFacts(run: RunDocument, message: Message): Fact[] {
+export function lossFacts(run: RunDocument, message: JournalMessage): Fact[] {
   const { isDropped, to, ended } = message;
   const fault = isDropped ? overflowOf(run, message) : killAt(run, to, ended);
   return [
@@ -65,7 +68,7 @@ export function lossFacts(run: RunDocument, message: Message): Fact[] {
 /** Describes why messages were lost, as the predicate of a sentence. */
 export function describeLoss(
   run: RunDocument,
-  messages: readonly Message[],
+  messages: readonly JournalMessage[],
 ): string {
   const reasons = new Set(messages.map((message) => {
     const agent = droppedBy(run, message);
@@ -78,7 +81,7 @@ export function describeLoss(
 /** Describes the loss of messages that have the same sender and reason. */
 export function describeDrop(
   run: RunDocument,
-  group: readonly Message[],
+  group: readonly JournalMessage[],
 ): string {
   const noun = group.length === 1 ? "message" : "messages";
   const recipients = formatNodes(distinctNodes(group.map(({ to }) => to)));

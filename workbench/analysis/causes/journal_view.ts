@@ -17,10 +17,10 @@ import { isClient } from "../run/recording.ts";
 import { messageId } from "../run/references.ts";
 
 /** The fields of a message body. */
-export type Body = Readonly<Record<string, unknown>>;
+export type JournalBody = Readonly<Record<string, unknown>>;
 
 /** A message of the journal. Times are in ms since the start of the run. */
-export class Message {
+export class JournalMessage {
   /** The message's ID in the journal. Findings refer to messages by this ID. */
   readonly id: number;
   readonly from: string;
@@ -36,7 +36,7 @@ export class Message {
   readonly fate: Fate;
   /** The body as JSON, which may be truncated. */
   readonly text: string;
-  #parsed: Body | null | undefined;
+  #parsed: JournalBody | null | undefined;
 
   /**
    * @param position the index in the document's message list. Findings refer to
@@ -62,7 +62,7 @@ export class Message {
   }
 
   /** The parsed body, or an empty object if {@linkcode isReadable} is false. */
-  get body(): Body {
+  get body(): JournalBody {
     return this.#parse() ?? {};
   }
 
@@ -80,19 +80,19 @@ export class Message {
    * The body without `msg_id` and `in_reply_to`. A request and its retries have
    * the same payload.
    */
-  get payload(): Body {
+  get payload(): JournalBody {
     const { msg_id: _id, in_reply_to: _request, ...payload } = this.body;
     return payload;
   }
 
-  #parse(): Body | null {
+  #parse(): JournalBody | null {
     if (this.#parsed === undefined) this.#parsed = parseBody(this.text);
     return this.#parsed;
   }
 }
 
 /** Parses a body. Returns null if it is truncated or damaged. */
-function parseBody(text: string): Body | null {
+function parseBody(text: string): JournalBody | null {
   if (!text.startsWith("{") || !text.endsWith("}")) return null;
   try {
     return JSON.parse(text);
@@ -109,17 +109,17 @@ const views = new WeakMap<RunDocument, JournalView>();
  * which they were sent.
  */
 export class JournalView {
-  readonly messages: readonly Message[];
+  readonly messages: readonly JournalMessage[];
   /**
    * Whether the document contains every message of the run. Proving that
    * something was never sent requires a complete journal in which the relevant
-   * bodies are readable (see {@linkcode Message.isReadable}).
+   * bodies are readable (see {@linkcode JournalMessage.isReadable}).
    */
   readonly isComplete: boolean;
   readonly #run: RunDocument;
-  readonly #bySender: ReadonlyMap<string, readonly Message[]>;
-  readonly #byRecipient: ReadonlyMap<string, readonly Message[]>;
-  readonly #byLink: ReadonlyMap<string, readonly Message[]>;
+  readonly #bySender: ReadonlyMap<string, readonly JournalMessage[]>;
+  readonly #byRecipient: ReadonlyMap<string, readonly JournalMessage[]>;
+  readonly #byLink: ReadonlyMap<string, readonly JournalMessage[]>;
   #cachedExchanges: Exchanges | undefined;
 
   /** Returns the view of a run, which is empty if the run has no journal. */
@@ -132,7 +132,7 @@ export class JournalView {
     this.#run = run;
     this.messages = messages === undefined ? [] : Array.from(
       { length: messages.count },
-      (_, position) => new Message(messages, position),
+      (_, position) => new JournalMessage(messages, position),
     );
     this.isComplete = isComplete(run, this.messages);
     this.#bySender = Map.groupBy(this.messages, ({ from }) => from);
@@ -150,15 +150,15 @@ export class JournalView {
       : new Exchanges([]);
   }
 
-  sentBy(sender: string): readonly Message[] {
+  sentBy(sender: string): readonly JournalMessage[] {
     return this.#bySender.get(sender) ?? [];
   }
 
-  sentTo(recipient: string): readonly Message[] {
+  sentTo(recipient: string): readonly JournalMessage[] {
     return this.#byRecipient.get(recipient) ?? [];
   }
 
-  between(sender: string, recipient: string): readonly Message[] {
+  between(sender: string, recipient: string): readonly JournalMessage[] {
     return this.#byLink.get(`${sender} ${recipient}`) ?? [];
   }
 
@@ -166,19 +166,19 @@ export class JournalView {
    * Returns the replies to a request, including replies that were not
    * delivered.
    */
-  repliesTo(request: Message): readonly Message[] {
+  repliesTo(request: JournalMessage): readonly JournalMessage[] {
     return this.#exchanges.repliesTo(request.position).map((reply) =>
       this.messages[reply]
     );
   }
 
   /** Checks whether the journal proves that a request has no reply. */
-  isUnanswered(request: Message): boolean {
+  isUnanswered(request: JournalMessage): boolean {
     return this.isComplete && this.#exchanges.isUnanswered(request.position);
   }
 
   /** Returns the request that a message replies to. */
-  requestOf(reply: Message): Message | undefined {
+  requestOf(reply: JournalMessage): JournalMessage | undefined {
     const receipt = this.#exchanges.receiptOf(reply.position);
     return receipt && this.messages[receipt.request.position];
   }
@@ -187,20 +187,20 @@ export class JournalView {
    * Returns the next copy of a client's request, which a node forwarded with the
    * client's name as its `src`.
    */
-  forwardOf(request: Message): Message | undefined {
+  forwardOf(request: JournalMessage): JournalMessage | undefined {
     const copy = this.#exchanges.forwards.get(request.position);
     return copy === undefined ? undefined : this.messages[copy];
   }
 
   /** Returns all requests that nodes forwarded in the name of a client. */
-  forwarded(): readonly Message[] {
+  forwarded(): readonly JournalMessage[] {
     return [...this.#exchanges.forwards.values()].map((copy) =>
       this.messages[copy]
     );
   }
 
   /** Returns the first request that a client sent for an operation. */
-  clientRequest(operation: Operation): Message | undefined {
+  clientRequest(operation: Operation): JournalMessage | undefined {
     const { client, node, start, end = Infinity } = operation;
     const candidates = (this.#run.clients[client]?.ids ?? []).flatMap((id) => {
       const sent = this.sentBy(id);
@@ -214,22 +214,22 @@ export class JournalView {
    * Returns the messages among nodes and services, excluding messages to and
    * from clients.
    */
-  serverMessages(): readonly Message[] {
+  serverMessages(): readonly JournalMessage[] {
     return this.messages.filter(({ from, to }) =>
       !isClient(from) && !isClient(to)
     );
   }
 }
 
-const isBefore = ({ sent }: Message, time: number): boolean =>
+const isBefore = ({ sent }: JournalMessage, time: number): boolean =>
   sent < time - ROUNDING;
 
 /** Returns the messages that were sent between `start` and `end`, inclusive. */
 export function sentDuring(
-  messages: readonly Message[],
+  messages: readonly JournalMessage[],
   start: number,
   end: number = Infinity,
-): readonly Message[] {
+): readonly JournalMessage[] {
   const { length } = messages;
   return messages.slice(
     countLeading(length, (i) => isBefore(messages[i], start)),
@@ -242,7 +242,10 @@ export function sentDuring(
  * are consecutive, so sampling and damaged lines show up as gaps. A journal
  * counts as truncated if it ends before the last successful operation began.
  */
-function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
+function isComplete(
+  run: RunDocument,
+  messages: readonly JournalMessage[],
+): boolean {
   const last = messages.at(-1);
   if (last === undefined || run.messages?.sampling !== 1) return false;
   const lastAnswered = run.operations.findLast(({ type }) => type === "ok");

@@ -21,19 +21,22 @@ import {
   type RunDocument,
 } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
-import { type Message } from "./journal_view.ts";
+import { type JournalMessage } from "./journal_view.ts";
 
 /** Returns the fact that a message was sent, with any further conditions. */
-export function sentFact(message: Message, pattern?: MessagePattern): Fact {
+export function sentFact(
+  message: JournalMessage,
+  pattern?: MessagePattern,
+): Fact {
   const { id, from, to } = message;
   return { kind: "sent", message: id, from: [from], to: [to], ...pattern };
 }
 
-export function deliveredFact({ id }: Message): Fact {
+export function deliveredFact({ id }: JournalMessage): Fact {
   return { kind: "delivered", message: id };
 }
 
-export function droppedFact({ id, fate }: Message): Fact {
+export function droppedFact({ id, fate }: JournalMessage): Fact {
   return { kind: "dropped", message: id, reason: fate };
 }
 
@@ -68,7 +71,7 @@ export function faultFact(
 }
 
 export function sentStep(
-  message: Message,
+  message: JournalMessage,
   text: Sentence,
   ...facts: readonly Fact[]
 ): Step {
@@ -77,7 +80,7 @@ export function sentStep(
 }
 
 export function deliveredStep(
-  message: Message,
+  message: JournalMessage,
   text: Sentence,
   ...facts: readonly Fact[]
 ): Step {
@@ -90,7 +93,7 @@ export function deliveredStep(
 }
 
 export function droppedStep(
-  message: Message,
+  message: JournalMessage,
   text: Sentence,
   ...facts: readonly Fact[]
 ): Step {

@@ -6,7 +6,7 @@
 import { type SourceLocation } from "@glomers/checkers/findings";
 
 /** The events that a statement rests on. Older stored runs have none. */
-export interface Evidence {
+export interface CitedEvents {
   /** The IDs of messages in the journal, beginning with the statement's own. */
   readonly messages: readonly number[];
   /** The indices of events in the history. */
@@ -17,7 +17,7 @@ export interface Evidence {
 export interface Damage {
   /** The facts that the run proves, in a few sentences. */
   readonly text: string;
-  readonly evidence?: Evidence;
+  readonly evidence?: CitedEvents;
   /** Whether the step is the sending of a message rather than its handling. */
   readonly isSending: boolean;
   /** The line that sent the message, or else the line from which the code ran. */
@@ -36,7 +36,7 @@ export interface TimelineEntry {
   /** The number of the fault that the entry begins, from 1. */
   readonly fault?: number;
   /** The events that the description of a fault rests on. */
-  readonly evidence?: Evidence;
+  readonly evidence?: CitedEvents;
   /** The changes of variables and the log lines that followed. */
   readonly details?: readonly string[];
   /** The details for a verbose view, if `details` leaves some out. */

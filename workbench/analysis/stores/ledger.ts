@@ -21,7 +21,7 @@ function isAcknowledged({ type }: Operation): boolean {
 }
 
 /** An update that implements an add. */
-export interface Entry {
+export interface LedgerEntry {
   readonly add: Add;
   readonly update: StoreRequest;
   /** The read on which a `write` is based. */
@@ -29,7 +29,7 @@ export interface Entry {
   /** The total amount of the other adds that this update overwrote. */
   readonly overwritten: number;
   /** The earlier entry of the same add, if the add was applied again. */
-  readonly repeats?: Entry;
+  readonly repeats?: LedgerEntry;
 }
 
 /**
@@ -48,12 +48,12 @@ export function ledgerOf(
   run: RunDocument,
   adds: readonly Add[],
   locations: ReadonlySet<string>,
-): Entry[] | undefined {
+): LedgerEntry[] | undefined {
   const requests = StoreLog.of(run).requests.filter(({ location }) =>
     locations.has(location)
   );
   const matcher = new Matcher(adds);
-  const entries: Entry[] = [];
+  const entries: LedgerEntry[] = [];
   const rejected: StoreRequest[] = [];
   for (const request of requests) {
     if (request.type === "read") {
@@ -82,9 +82,9 @@ export function ledgerOf(
  * concurrent adds of the same amount are easily mistaken for each other.
  */
 function withoutFalseRepeats(
-  entries: readonly Entry[],
+  entries: readonly LedgerEntry[],
   unmatched: readonly Add[],
-): Entry[] {
+): LedgerEntry[] {
   const spare = Map.groupBy(unmatched, nodeAndAmount);
   return entries.map((entry) => {
     const add = entry.repeats && spare.get(nodeAndAmount(entry.add))?.shift();
@@ -105,7 +105,7 @@ export function amountOf(value: unknown): number {
 class Matcher {
   readonly #adds: ReadonlyMap<string, readonly Add[]>;
   readonly #reads = new Map<string, StoreRequest[]>();
-  readonly #applied = new Map<Add, Entry>();
+  readonly #applied = new Map<Add, LedgerEntry>();
   readonly #usedReads = new Set<StoreRequest>();
   readonly #omitted = new Set<Add>();
 
@@ -119,9 +119,9 @@ class Matcher {
   }
 
   /** Returns the entry for a successful update. */
-  match(update: StoreRequest): Entry | undefined {
+  match(update: StoreRequest): LedgerEntry | undefined {
     const bases = update.type === "cas" ? [undefined] : this.#bases(update);
-    let best: Entry | undefined;
+    let best: LedgerEntry | undefined;
     for (const basis of bases) {
       const base = amountOf(basis === undefined ? update.from : basis.value);
       const add = this.#choose(basis ?? update, amountOf(update.value) - base);

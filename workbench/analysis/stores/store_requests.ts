@@ -5,7 +5,7 @@
  */
 import { countLeading } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
-import { JournalView, type Message } from "../causes/journal_view.ts";
+import { type JournalMessage, JournalView } from "../causes/journal_view.ts";
 
 /** One execution of a request. A duplicated request is executed twice. */
 export interface StoreRequest {
@@ -29,12 +29,12 @@ export interface StoreRequest {
   readonly value: unknown;
   /** The last successful `write` or `cas` of the key before this request. */
   readonly previous?: StoreRequest;
-  readonly request: Message;
+  readonly request: JournalMessage;
   /**
    * The store's reply. Its send time is also the time at which the request was
    * executed.
    */
-  readonly reply: Message;
+  readonly reply: JournalMessage;
 }
 
 const STORES: readonly string[] = ["seq-kv", "lin-kv", "lww-kv"];

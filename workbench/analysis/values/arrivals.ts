@@ -33,7 +33,7 @@ const MAX_TEXT = 20_000_000;
 const MAX_PASSES = 4;
 
 /** The facts about values that are known from the client operations alone. */
-export interface Observations {
+export interface ValueObservations {
   /** The row of each value, which is its index in the arrays below. */
   readonly rows: ReadonlyMap<number, number>;
   /** The time at which a client first sent each value. */
@@ -66,7 +66,7 @@ export type MessageValues = readonly (Int32Array | undefined)[];
  */
 export function arrivalsOf(
   { messages }: Pick<RunDocument, "messages">,
-  shown: Observations,
+  shown: ValueObservations,
 ): {
   readonly arrivals: Arrivals;
   readonly words: MessageValues;
@@ -141,7 +141,7 @@ type Carried = readonly [row: number, place: number];
  */
 function walk(
   messages: Messages,
-  shown: Observations,
+  shown: ValueObservations,
   candidates: readonly Int32Array[],
   misleading: ReadonlySet<number>,
 ) {

@@ -6,7 +6,7 @@
 import { type Cause, say } from "@glomers/checkers/findings";
 import { counted } from "@glomers/common";
 import { type Operation, ROUNDING } from "../run/document.ts";
-import { type Message } from "../causes/journal_view.ts";
+import { type JournalMessage } from "../causes/journal_view.ts";
 import { deliveredFact } from "../causes/steps.ts";
 
 /**
@@ -18,9 +18,9 @@ import { deliveredFact } from "../causes/steps.ts";
 export function pathTo(
   node: string,
   origin: Operation,
-  firstDeliveries: ReadonlyMap<string, Message>,
-): Message[] | undefined {
-  const path: Message[] = [];
+  firstDeliveries: ReadonlyMap<string, JournalMessage>,
+): JournalMessage[] | undefined {
+  const path: JournalMessage[] = [];
   for (let current = node; current !== origin.node;) {
     const hop = firstDeliveries.get(current);
     if (hop === undefined || path.includes(hop)) return undefined;
@@ -34,7 +34,10 @@ export function pathTo(
 }
 
 /** Describes a path of at least one hop. */
-export function hopsCause(origin: Operation, path: readonly Message[]): Cause {
+export function hopsCause(
+  origin: Operation,
+  path: readonly JournalMessage[],
+): Cause {
   const inTransit = path.reduce((sum, hop) => sum + hop.ended - hop.sent, 0);
   const total = path[path.length - 1].ended - origin.start;
   const waiting = Math.max(0, total - inTransit);

@@ -15,7 +15,7 @@ import {
 import { type RunDocument } from "../run/document.ts";
 import { requiredSpread, slowest, type SpreadValue } from "./spread.ts";
 import { describeDrop, lossFacts } from "../causes/drops.ts";
-import { Message } from "../causes/journal_view.ts";
+import { JournalMessage } from "../causes/journal_view.ts";
 import { deliveredFact, deliveredStep, droppedStep } from "../causes/steps.ts";
 import { hopsCause, pathTo } from "./hops.ts";
 import { originStep } from "../causes/values/timeline.ts";
@@ -39,9 +39,9 @@ export function slowestStory(run: RunDocument): Finding | undefined {
   const row = values.indexOf(spread);
   const origin = run.operations[spread.operation];
   const messages = valuesByMessage.flatMap((rows, position) =>
-    rows?.includes(row) ? [new Message(columns, position)] : []
+    rows?.includes(row) ? [new JournalMessage(columns, position)] : []
   );
-  const firstDeliveries = new Map<string, Message>();
+  const firstDeliveries = new Map<string, JournalMessage>();
   for (const message of messages.filter(({ isDelivered }) => isDelivered)) {
     const first = firstDeliveries.getOrInsert(message.to, message);
     if (message.ended < first.ended) firstDeliveries.set(message.to, message);
@@ -96,6 +96,6 @@ function isTraced({ onlyRead, had, status }: SpreadValue): boolean {
     had.every((at) => at >= 0);
 }
 
-function hopStep(hop: Message): Step {
+function hopStep(hop: JournalMessage): Step {
   return deliveredStep(hop, say`${hop.to} received it from ${hop.from}.`);
 }

@@ -9,7 +9,7 @@ import { micros } from "../run/pack.ts";
 import {
   arrivalsOf,
   type MessageValues,
-  type Observations,
+  type ValueObservations,
 } from "./arrivals.ts";
 import { eventsOf } from "../run/events.ts";
 
@@ -249,7 +249,7 @@ function recordRead(
 function indexByRow(
   { operations, nodes }: RunDocument,
   drafts: readonly Draft[],
-): Observations {
+): ValueObservations {
   const byNode = (of: (draft: Draft) => Float64Array) =>
     new Map(nodes.map((node, i) => [
       node,

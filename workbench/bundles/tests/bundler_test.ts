@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bundle, type Entry } from "../bundle.ts";
+import { bundle, type BundleEntry } from "../bundle.ts";
 import { TRIES_ALL } from "@glomers/test-support";
 
 for (
@@ -30,7 +30,7 @@ Deno.test("bundler: concurrent builds both succeed, and share one build", {
   ignore: !TRIES_ALL,
 }, async () => {
   const cacheFolder = Deno.makeTempDirSync();
-  const entry: Entry = "editor";
+  const entry: BundleEntry = "editor";
   try {
     const script = `
       import { bundle } from ${

@@ -13,7 +13,7 @@ import { wantsHelp } from "@glomers/flags/command";
 import { runToExit } from "../command.ts";
 import { runCheck } from "../commands/check/check.ts";
 import {
-  type CheckOptions,
+  type CheckCommandOptions,
   parseCheckOptions,
 } from "../commands/check/options.ts";
 
@@ -47,7 +47,7 @@ const IMPORTS_TYPESCRIPT: boolean =
  */
 async function optionsForBundle(
   args: readonly string[],
-): Promise<CheckOptions | undefined> {
+): Promise<CheckCommandOptions | undefined> {
   try {
     const options = await parseCheckOptions(
       args,

@@ -19,7 +19,7 @@ import { type UserCommand } from "./command_entry.ts";
 import { runShPath } from "./invocation.ts";
 
 /** A command and the arguments that it receives. */
-export type Selection =
+export type SelectedCommand =
   | { readonly entry: UserCommand; readonly args: readonly string[] }
   | { readonly task: string; readonly args: readonly string[] };
 
@@ -32,7 +32,7 @@ const ALIASES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** @throws {UsageError} if there is no such command */
-export function selectCommand(words: readonly string[]): Selection {
+export function selectCommand(words: readonly string[]): SelectedCommand {
   // Earlier releases required this word before most commands.
   if (words[0] === "workbench") return select(words.slice(1));
   // Only run.sh stands for this project, whose solutions and tests it runs.
@@ -46,7 +46,7 @@ export function selectCommand(words: readonly string[]): Selection {
   return select(words);
 }
 
-function select(words: readonly string[]): Selection {
+function select(words: readonly string[]): SelectedCommand {
   const [first = "help", ...args] = words;
   const name = ALIASES.get(first) ?? first;
   const topic = name === "help" ? args.at(0) : undefined;

@@ -15,7 +15,7 @@ import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { formatLanguages, type Language, languages } from "./languages.ts";
 
 /** The learner's progress in one stage. */
-export interface StageProgress {
+export interface StageRecord {
   /** Whether the stage has ever passed at the strict level. */
   readonly passed?: boolean;
   /** Whether the stage has ever passed at fly.io's level. */
@@ -34,7 +34,7 @@ interface ProjectFile {
   readonly build?: string;
   /** The stage that commands use if the learner does not name one. */
   readonly current?: string;
-  readonly stages?: Readonly<Record<string, StageProgress>>;
+  readonly stages?: Readonly<Record<string, StageRecord>>;
 }
 
 /**
@@ -99,7 +99,7 @@ export class Project {
     return relative("", language.findSource?.(root, exercise) ?? starter);
   }
 
-  progressOf(stage: string): StageProgress {
+  progressOf(stage: string): StageRecord {
     return this.#read().stages?.[stage] ?? {};
   }
 
@@ -111,7 +111,7 @@ export class Project {
   }
 
   /** Saves some fields of a stage's progress and keeps the others. */
-  record(stage: string, change: StageProgress): void {
+  record(stage: string, change: StageRecord): void {
     const file = this.#read();
     const progress = { ...file.stages?.[stage], ...change };
     this.#write({ ...file, stages: { ...file.stages, [stage]: progress } });
@@ -161,7 +161,7 @@ function isProjectFile(value: unknown): value is ProjectFile {
     Object.values(stages).every(isStageProgress);
 }
 
-function isStageProgress(value: unknown): value is StageProgress {
+function isStageProgress(value: unknown): value is StageRecord {
   if (!isObject(value)) return false;
   const { passed, passedFlyIo, failing, realTime, hints = 0 } = value;
   return Number.isInteger(hints) && Number(hints) >= 0 &&

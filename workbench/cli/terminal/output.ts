@@ -46,7 +46,7 @@ export interface ReportOptions extends OutputOptions {
 }
 
 /** The object that `--json` prints. Further fields depend on the command. */
-export interface Summary {
+export interface JsonSummary {
   readonly valid: Validity;
   /** The problems, one paragraph each. */
   readonly findings: readonly string[];
@@ -54,10 +54,10 @@ export interface Summary {
 }
 
 /** The result of a command, in each of its forms. */
-export interface Output {
+export interface CommandOutput {
   /** A short description of what was checked. */
   readonly title: string;
-  readonly summary: Summary;
+  readonly summary: JsonSummary;
   /** The result as human-readable text. */
   readonly text: string;
   /**
@@ -79,7 +79,7 @@ export function prepareOutput({ json, quiet }: OutputOptions): void {
 /** Prints the result of a command. */
 export function printResult(
   { json }: Pick<OutputOptions, "json">,
-  { title, summary, text, findings = [] }: Output,
+  { title, summary, text, findings = [] }: CommandOutput,
 ): void {
   if (json) print("stdout", stringifyJson(summary));
   else {

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import {
   idleOptionNotes,
+  OPTION_ROLES,
   OPTION_ROWS,
   type OptionKey,
   type OptionRow,
   parseRun,
-  ROLES,
   type SimulatedRun,
   testCommandFor,
   withStoredNames,
@@ -83,14 +83,14 @@ for (const row of OPTION_ROWS) {
     const stored = JSON.parse(JSON.stringify(withStoredNames(run)));
     assert.deepEqual(storedOptions(stored), run, "stored run");
 
-    assert.equal(name in fuzzSyntax.flags, ROLES[role].isFuzzFlag);
-    if (ROLES[role].isFuzzFlag) {
+    assert.equal(name in fuzzSyntax.flags, OPTION_ROLES[role].isFuzzFlag);
+    if (OPTION_ROLES[role].isFuzzFlag) {
       const expected = row.fuzz?.ignoredBecause ? flag.default : value;
       assert.deepEqual(parseSearchSpace(words).base[key], expected, "fuzz");
     }
   });
 
-  if (!ROLES[role].isSaved) continue;
+  if (!OPTION_ROLES[role].isSaved) continue;
   Deno.test(`option table: a saved failure never runs without its --${name}`, () => {
     const words = [...BASE, ...sampleOf(row, "")];
     const run = parseRun(words);

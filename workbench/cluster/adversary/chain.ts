@@ -9,14 +9,14 @@ import { majority } from "../nemeses/kill_and_pause.ts";
 import { involvesClient, type Packet } from "../network/journal.ts";
 import { type FaultPlan } from "./fault_plan.ts";
 import { type OldMessages } from "./old_messages.ts";
-import { SCENARIO_MIX, scenarios, type Step } from "./scenarios.ts";
+import { SCENARIO_MIX, scenarios, type ScenarioStep } from "./scenarios.ts";
 import {
   type Barrier,
   lastingPhase,
   type Phase,
   randomSubset,
 } from "./tactics.ts";
-import { Traffic } from "./traffic.ts";
+import { ObservedTraffic } from "./traffic.ts";
 
 /** The barriers of a chain, each listed as often as its weight. */
 const BARRIERS = ["partition", "partition", "partition", "pause"] as const;
@@ -54,16 +54,16 @@ interface PhaseClock {
 export class Chain {
   /** The name of the scenario. */
   readonly name: string;
-  readonly #scenario: readonly Step[];
+  readonly #scenario: readonly ScenarioStep[];
   readonly #keepsShape: (shape: number) => boolean;
   readonly #keepsCopies: boolean;
   readonly #barrier: Barrier;
   readonly #triggerChance: number;
-  readonly #traffic: Traffic;
+  readonly #traffic: ObservedTraffic;
   #random: Random;
-  #step: Step;
+  #step: ScenarioStep;
   /** The event that ends the step, unless it has occurred. */
-  #awaited: Step["until"] | undefined;
+  #awaited: ScenarioStep["until"] | undefined;
   #startedAt = 0;
   #outsiders: readonly string[] = [];
   #victim: string;
@@ -81,7 +81,7 @@ export class Chain {
   ) {
     const random = this.#random = new Random(plan.seed).fork("chain");
     const { kinds } = plan;
-    const isClaimed = ({ restarts, delivers }: Step) =>
+    const isClaimed = ({ restarts, delivers }: ScenarioStep) =>
       (!restarts || kinds.includes("kill")) &&
       (!delivers || kinds.includes("delay"));
     this.name = random.pick(
@@ -98,7 +98,7 @@ export class Chain {
       MIN_TRIGGER_CHANCE,
       MAX_TRIGGER_CHANCE,
     );
-    this.#traffic = new Traffic(nodeIds);
+    this.#traffic = new ObservedTraffic(nodeIds);
     this.#victim = random.pick(nodeIds);
   }
 
@@ -197,7 +197,7 @@ export class Chain {
     this.clock.endPhaseAt(this.clock.now() + latencies * this.clock.latency);
   }
 
-  #isolate(role: Step["isolates"]): void {
+  #isolate(role: ScenarioStep["isolates"]): void {
     if (role === undefined) return;
     const { nodeIds } = this;
     const traffic = this.#traffic;

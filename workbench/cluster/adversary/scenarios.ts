@@ -9,7 +9,7 @@
  * One phase of a scenario. The victim is the node that last restarted, handled
  * a rare message or received an old one. The leader is the busiest other node.
  */
-export interface Step {
+export interface ScenarioStep {
   /** The minority that is isolated. @default that of the previous step */
   readonly isolates?: "none" | "random" | "leader" | "bystander";
   /** The node that restarts. @default none */
@@ -32,9 +32,9 @@ export interface Step {
   readonly until: "progress" | "recovery" | "rare" | "delivery";
 }
 
-const EXPOSE: Step = { isolates: "leader", until: "progress" };
+const EXPOSE: ScenarioStep = { isolates: "leader", until: "progress" };
 
-export const scenarios: Readonly<Record<string, readonly Step[]>> = {
+export const scenarios: Readonly<Record<string, readonly ScenarioStep[]>> = {
   /** A message of a change of leader arrives after further progress. */
   oldMessage: [
     { ...EXPOSE, keeps: true },

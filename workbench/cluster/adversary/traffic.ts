@@ -11,7 +11,7 @@ const RARE_SHARE = 0.03;
 /** The factor by which each message reduces the weight of earlier ones. */
 const ACTIVITY_DECAY = 0.9;
 
-export class Traffic {
+export class ObservedTraffic {
   #total = 0;
   readonly #counts = new Map<number, number>();
   readonly #activity = new Map<string, number>();

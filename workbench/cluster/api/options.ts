@@ -33,7 +33,7 @@ export {
   withFlagNames,
   withStoredNames,
 } from "../option_names.ts";
-export { type OptionGroup, ROLES } from "../options/option.ts";
+export { OPTION_ROLES, type OptionGroup } from "../options/option.ts";
 export { idleOptionNotes } from "../options/requirements.ts";
 export {
   defaultsOf,

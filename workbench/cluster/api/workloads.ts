@@ -7,12 +7,12 @@ export { knownWorkload } from "../workloads/by_name.ts";
 export {
   beyond,
   type Challenge,
+  type ChallengeDuration,
   challenges,
   challengesOf,
   compare,
   type Comparison,
   label,
-  type Pace,
   runArguments,
   searchArguments,
   select,

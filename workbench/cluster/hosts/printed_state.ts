@@ -17,7 +17,10 @@ import {
 import { type Launcher } from "./launcher.ts";
 import { type NodeEvents } from "./node_host.ts";
 import { observedHost } from "./observed_host.ts";
-import { type Fields, Snapshots } from "./typescript/variables/snapshots.ts";
+import {
+  type SnapshotFields,
+  Snapshots,
+} from "./typescript/variables/snapshots.ts";
 import { changesBetween } from "./typescript/variables/state_changes.ts";
 import { type StateStep } from "./typescript/variables/state_steps.ts";
 
@@ -68,7 +71,7 @@ class StateReader {
   /** The lines of the current event. A crash in it is reported before them. */
   readonly #lines: string[] = [];
   /** The last recorded variables, or undefined if the node has printed none. */
-  #variables: Fields | undefined;
+  #variables: SnapshotFields | undefined;
   #isRunning = false;
 
   constructor(

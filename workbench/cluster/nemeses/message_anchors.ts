@@ -9,7 +9,7 @@ import { type Packet } from "../network/journal.ts";
 import { type Anchor, type MessageStep } from "./fault_script.ts";
 
 /** The position of a message in a run. */
-export interface Position extends Required<Omit<Anchor, "until">> {
+export interface MessagePosition extends Required<Omit<Anchor, "until">> {
   readonly id: number;
   /** The time at which the message was sent, in ms. */
   readonly sentAt: number;
@@ -38,7 +38,7 @@ export class AnchorMatcher {
   match(
     { id, src, dest, body }: Packet,
     sentAt: number,
-  ): { position: Position; steps: readonly MessageStep[] } {
+  ): { position: MessagePosition; steps: readonly MessageStep[] } {
     const link = { src, dest, type: `${body.type}` };
     const key = keyOf(link);
     const ordinal = this.#counts.get(key) ?? 0;

@@ -13,7 +13,7 @@ import {
   nodesOf,
 } from "./fault_script.ts";
 import { Membership } from "./membership.ts";
-import { AnchorMatcher, type Position } from "./message_anchors.ts";
+import { AnchorMatcher, type MessagePosition } from "./message_anchors.ts";
 import { type StaleReads } from "../network/stale_reads.ts";
 import { type Ending } from "./nemesis.ts";
 import { type Packet } from "../network/journal.ts";
@@ -25,7 +25,7 @@ interface AffectedMessage {
   /** The index of the step in the script. */
   readonly step: number;
   /** The message, if it was sent after the load began. */
-  readonly position: Position | undefined;
+  readonly position: MessagePosition | undefined;
 }
 
 /** The effects of a fault script on one run. */
@@ -58,7 +58,7 @@ export class FaultScriptRunner {
   /** The ID of the message to which each attempted step refers. */
   readonly #affected = new Map<FaultStep, number>();
   /** The positions of the messages that steps refer to, by ID. */
-  readonly #positions = new Map<number, Position>();
+  readonly #positions = new Map<number, MessagePosition>();
   /** The steps that have not been attempted. */
   readonly #pending: Set<FaultStep>;
   /** The steps that had no effect, with the reasons. */

@@ -6,7 +6,7 @@
 import { type Flag } from "@glomers/flags";
 
 /** The roles of options: whether `fuzz` accepts them, and saves them with a failure. */
-export const ROLES = {
+export const OPTION_ROLES = {
   /** A bound on the faults that the node tolerates. A search stays within it. */
   claim: { isFuzzFlag: true, isSaved: true },
   /** A value that a search chooses for each run, unless the user fixes it. */
@@ -35,7 +35,7 @@ export const ROLES = {
   output: { isFuzzFlag: true, isSaved: false },
 } as const;
 
-export type Role = keyof typeof ROLES;
+export type OptionRole = keyof typeof OPTION_ROLES;
 
 /** A condition without which an option has no effect. See `requirements.ts`. */
 export type Requirement =
@@ -62,7 +62,7 @@ export type OptionGroup =
 export interface Option<
   T = unknown,
   Name extends string = string,
-  R extends Role = Role,
+  R extends OptionRole = OptionRole,
 > {
   /** The name of the flag, without dashes. */
   readonly name: Name;
@@ -94,7 +94,7 @@ export interface Option<
 }
 
 /** Declares a row, and keeps its name and role in its type. */
-export function option<T, Name extends string, R extends Role>(
+export function option<T, Name extends string, R extends OptionRole>(
   row: Option<T, Name, R>,
 ): Option<T, Name, R> {
   return row;

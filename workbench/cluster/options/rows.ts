@@ -5,7 +5,7 @@
  */
 import { camel, type Flags } from "@glomers/flags";
 import { argumentsFor } from "@glomers/flags/command";
-import { type Option, type Role } from "./option.ts";
+import { type Option, type OptionRole } from "./option.ts";
 import { OPTION_TABLE } from "./table.ts";
 
 type Table = typeof OPTION_TABLE;
@@ -18,7 +18,7 @@ export type OptionValues =
   & { readonly seed: string };
 
 /** The keys of the options that have one of the given roles. */
-export type OptionKey<R extends Role = Role> = {
+export type OptionKey<R extends OptionRole = OptionRole> = {
   [Key in keyof Table]: Table[Key]["role"] extends R ? Key : never;
 }[keyof Table];
 
@@ -36,7 +36,7 @@ export const OPTION_ROWS: readonly OptionRow[] = Object.entries(OPTION_TABLE)
   }));
 
 /** Returns the rows that have one of the given roles. */
-export const rowsWithRole = (...roles: readonly Role[]): OptionRow[] =>
+export const rowsWithRole = (...roles: readonly OptionRole[]): OptionRow[] =>
   OPTION_ROWS.filter(({ role }) => roles.includes(role));
 
 /** Builds options from rows. `valueOf` must return a value of the row's flag. */

@@ -7,7 +7,7 @@ import { show } from "@glomers/checkers/findings";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type ReplicaRecord } from "./log_records.ts";
 import { type Observer } from "../invariants/invariants.ts";
-import { type Versions } from "../invariants/solutions/txn.ts";
+import { type RevealedVersions } from "../invariants/solutions/txn.ts";
 
 /** The limit on the number of recorded values. */
 const MAX_VALUES = 200_000;
@@ -20,7 +20,7 @@ type Sums = ReadonlyMap<string, readonly [version: number, total: unknown]>;
 
 function readerOf(kind: string, state: object): ChangeReader | undefined {
   if (kind === "sums") return sumsReader(state as Sums);
-  if (kind === "txn") return versionsReader(state as Versions);
+  if (kind === "txn") return versionsReader(state as RevealedVersions);
   return undefined;
 }
 
@@ -37,7 +37,7 @@ function sumsReader(sums: Sums): ChangeReader {
   };
 }
 
-function versionsReader(versions: Versions): ChangeReader {
+function versionsReader(versions: RevealedVersions): ChangeReader {
   let last = 0;
   return () => {
     const changes = versions.changes();

@@ -27,7 +27,7 @@ interface Thread {
 }
 
 /** The timing of the operations in a phase. */
-export interface Pace {
+export interface PhasePace {
   /** Returns the mean delay between operations across all threads, in ms. */
   readonly gap: () => number;
   /**
@@ -178,7 +178,7 @@ export class Interpreter {
    *
    * @returns the number of operations, including skipped ones
    */
-  phase(generator: Generator, pace: Pace): Promise<number> {
+  phase(generator: Generator, pace: PhasePace): Promise<number> {
     return new Promise((resolve) => {
       const start = this.scheduler.now();
       const end = start + pace.timeLimitMs;
@@ -251,7 +251,7 @@ export class Interpreter {
    *
    * @returns the number of operations, including skipped ones
    */
-  openPhase(generator: Generator, pace: Pace): Promise<number> {
+  openPhase(generator: Generator, pace: PhasePace): Promise<number> {
     const { scheduler, random } = this;
     const threads = this.#threads;
     const { promise, resolve } = Promise.withResolvers<number>();

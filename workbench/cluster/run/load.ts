@@ -4,7 +4,7 @@
  * @module
  */
 import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
-import { Interpreter, type Pace } from "./interpreter.ts";
+import { Interpreter, type PhasePace } from "./interpreter.ts";
 import { killMark } from "../nemeses/kill_kind.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { inCycleOrder } from "../nemeses/by_name.ts";
@@ -128,7 +128,7 @@ export async function load(
       faults: scriptRunner,
     });
   } else if (options.rate > 0) {
-    const pace: Pace = {
+    const pace: PhasePace = {
       gap: () => 1000 / options.rate,
       timeLimitMs,
       performs(n) {

@@ -415,15 +415,21 @@ export function challengesOf(run: Settings): string[] {
 }
 
 /** The duration of a challenge: official, shortened, or a number of seconds. */
-export type Pace = "full" | "short" | number;
+export type ChallengeDuration = "full" | "short" | number;
 
 /** Returns how long clients send requests in a challenge's run, in seconds. */
-export function timeLimit({ timeLimit }: Challenge, pace: Pace): number {
+export function timeLimit(
+  { timeLimit }: Challenge,
+  pace: ChallengeDuration,
+): number {
   return typeof pace === "number" ? pace : timeLimit[pace];
 }
 
 /** Returns the arguments of a challenge's run, without the node program. */
-export function runArguments(challenge: Challenge, pace: Pace): string[] {
+export function runArguments(
+  challenge: Challenge,
+  pace: ChallengeDuration,
+): string[] {
   const flags = challenge.flags.split(" ");
   const interval = pace !== "full" && flags.includes("--nemesis")
     ? ["--nemesis-interval", `${SHORT_NEMESIS_INTERVAL}`]
@@ -450,7 +456,7 @@ export function searchArguments(challenge: Challenge): string[] {
 /** Returns the arguments of `test`, for either Maelstrom or the workbench. */
 export const testArguments = (
   challenge: Challenge,
-  pace: Pace,
+  pace: ChallengeDuration,
   bin: string,
   nodeArguments: readonly string[] = [],
 ): string[] => [

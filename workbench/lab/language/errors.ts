@@ -6,7 +6,7 @@
  */
 import ts from "typescript";
 import { type OpenFile } from "./project.ts";
-import { type Problem } from "./protocol.ts";
+import { type SourceProblem } from "./protocol.ts";
 import { nodeAt } from "./syntax.ts";
 
 const MISSING_PROPERTY = 2339;
@@ -26,7 +26,7 @@ const UNKNOWN_ADVICE = "TypeScript cannot know the type of this value. " +
   "If you know it, state it with `as`, for example `value as number`.";
 
 /** Returns a file's syntax errors or, if it has none, its type errors. */
-export function errorsIn(open: OpenFile, isPlain: boolean): Problem[] {
+export function errorsIn(open: OpenFile, isPlain: boolean): SourceProblem[] {
   const { service, file: { fileName } } = open;
   const syntaxErrors = service.getSyntacticDiagnostics(fileName);
   const errors = syntaxErrors.length > 0

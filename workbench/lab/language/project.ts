@@ -10,7 +10,7 @@ import {
 } from "@typescript/vfs";
 import ts from "typescript";
 import { LIBRARY_NAMES } from "@glomers/cluster/loader";
-import { type Files, type Source } from "./protocol.ts";
+import { type EditorSource, type Files } from "./protocol.ts";
 
 export const LIBRARY_PATH = "/lib/maelstrom.ts";
 const GLOBALS_PATH = "/globals.d.ts";
@@ -43,7 +43,7 @@ export interface OpenFile {
   readonly file: ts.SourceFile;
 }
 
-export class Project {
+export class EditorProject {
   readonly #texts = new Map([[GLOBALS_PATH, GLOBALS]]);
   readonly #environment: VirtualTypeScriptEnvironment;
 
@@ -60,7 +60,7 @@ export class Project {
   }
 
   /** Updates the project. Other files are parsed only if they are imported. */
-  open({ path, text, files }: Source): OpenFile {
+  open({ path, text, files }: EditorSource): OpenFile {
     const environment = this.#environment;
     for (const [other, content] of Object.entries({ ...files, [path]: text })) {
       const name = `/${other}`;

@@ -6,7 +6,7 @@
  */
 import ts from "typescript";
 import { type OpenFile } from "./project.ts";
-import { type Problem } from "./protocol.ts";
+import { type SourceProblem } from "./protocol.ts";
 import { nodesIn } from "./syntax.ts";
 
 const { SyntaxKind } = ts;
@@ -32,7 +32,7 @@ const CONVERSION =
   /^(?:String|Number|Boolean|parseInt|parseFloat|JSON\.stringify|Math\.\w+|Object\.(?:keys|values|entries))$/;
 
 /** Returns a warning for each promise that lacks an `await`. */
-export function misusedPromises({ file, checker }: OpenFile): Problem[] {
+export function misusedPromises({ file, checker }: OpenFile): SourceProblem[] {
   return nodesIn(file)
     .filter(ts.isExpression)
     .filter((node) => isUsedAsValue(node, checker) || isFloating(node, checker))

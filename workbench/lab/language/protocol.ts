@@ -9,28 +9,28 @@
 export type Files = Readonly<Record<string, string>>;
 
 /** The file in the editor. */
-export interface Source {
+export interface EditorSource {
   readonly path: string;
   readonly text: string;
   /** The files that it may import besides the library. */
   readonly files?: Files;
 }
 
-export interface Span {
+export interface TextSpan {
   readonly from: number;
   readonly to: number;
 }
 
-export interface Problem extends Span {
+export interface SourceProblem extends TextSpan {
   readonly severity: "error" | "warning";
   readonly message: string;
 }
 
 /** A declaration and its doc comment. */
-export interface Description {
+export interface SymbolDescription {
   readonly declaration: string;
   /** The part of the declaration that names the current parameter. */
-  readonly emphasis?: Span;
+  readonly emphasis?: TextSpan;
   /** The doc comment, in Markdown. */
   readonly documentation: string;
 }
@@ -40,7 +40,7 @@ export interface Insertion {
   readonly insert: string;
 }
 
-export interface Option {
+export interface CompletionOption {
   readonly label: string;
   /** The option's rank. Higher values are listed first. */
   readonly boost: number;
@@ -51,15 +51,22 @@ export interface Option {
 export interface Completions {
   /** The start of the text that an option replaces. */
   readonly from: number;
-  readonly options: readonly Option[];
+  readonly options: readonly CompletionOption[];
 }
 
-export interface Language {
-  problems(source: Source): Problem[];
-  completions(source: Source, at: number): Completions | undefined;
+export interface LanguageQueries {
+  problems(source: EditorSource): SourceProblem[];
+  completions(source: EditorSource, at: number): Completions | undefined;
   /** Describes one of the completions. */
-  details(source: Source, at: number, option: Option): Description | undefined;
-  hover(source: Source, at: number): (Description & Span) | undefined;
+  details(
+    source: EditorSource,
+    at: number,
+    option: CompletionOption,
+  ): SymbolDescription | undefined;
+  hover(
+    source: EditorSource,
+    at: number,
+  ): (SymbolDescription & TextSpan) | undefined;
   /** Describes the function whose arguments surround a position. */
-  signature(source: Source, at: number): Description | undefined;
+  signature(source: EditorSource, at: number): SymbolDescription | undefined;
 }

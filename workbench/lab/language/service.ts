@@ -7,32 +7,32 @@ import ts from "typescript";
 import { completionsAt } from "./completions.ts";
 import { errorsIn } from "./errors.ts";
 import { shortenExample } from "./example.ts";
-import { Project } from "./project.ts";
+import { EditorProject } from "./project.ts";
 import { misusedPromises } from "./promises.ts";
 import {
+  type CompletionOption,
   type Completions,
-  type Description,
+  type EditorSource,
   type Files,
-  type Language,
-  type Option,
-  type Problem,
-  type Source,
-  type Span,
+  type LanguageQueries,
+  type SourceProblem,
+  type SymbolDescription,
+  type TextSpan,
 } from "./protocol.ts";
 import { isPlainJavaScript, nodeAt } from "./syntax.ts";
 
-export class LanguageService implements Language {
-  readonly #strict: Project;
+export class LanguageService implements LanguageQueries {
+  readonly #strict: EditorProject;
   /** The project that finds the errors in plain JavaScript. */
-  readonly #lenient: Project;
+  readonly #lenient: EditorProject;
 
   /** @param libraries TypeScript's standard library and the files of `lib/` */
   constructor(libraries: Files) {
-    this.#strict = new Project(libraries, { strict: true });
-    this.#lenient = new Project(libraries, { strict: false });
+    this.#strict = new EditorProject(libraries, { strict: true });
+    this.#lenient = new EditorProject(libraries, { strict: false });
   }
 
-  problems(source: Source): Problem[] {
+  problems(source: EditorSource): SourceProblem[] {
     const open = this.#strict.open(source);
     const isPlain = isPlainJavaScript(open.file);
     const errors = errorsIn(open, isPlain);
@@ -45,15 +45,15 @@ export class LanguageService implements Language {
     return [...misusedPromises(open), ...confirmed];
   }
 
-  completions(source: Source, at: number): Completions | undefined {
+  completions(source: EditorSource, at: number): Completions | undefined {
     return completionsAt(this.#strict.open(source), at);
   }
 
   details(
-    source: Source,
+    source: EditorSource,
     at: number,
-    { label, addedImport }: Option,
-  ): Description | undefined {
+    { label, addedImport }: CompletionOption,
+  ): SymbolDescription | undefined {
     if (addedImport) {
       const { from, insert } = addedImport;
       const text = source.text.slice(0, from) + insert +
@@ -76,7 +76,10 @@ export class LanguageService implements Language {
     return found && describe(found, label);
   }
 
-  hover(source: Source, at: number): (Description & Span) | undefined {
+  hover(
+    source: EditorSource,
+    at: number,
+  ): (SymbolDescription & TextSpan) | undefined {
     const { service, file } = this.#strict.open(source);
     const found = service.getQuickInfoAtPosition(file.fileName, at);
     if (found === undefined) return undefined;
@@ -85,7 +88,7 @@ export class LanguageService implements Language {
     return { ...describe(found, symbol), from: start, to: start + length };
   }
 
-  signature(source: Source, at: number): Description | undefined {
+  signature(source: EditorSource, at: number): SymbolDescription | undefined {
     const { service, file } = this.#strict.open(source);
     const found = service.getSignatureHelpItems(file.fileName, at, {});
     if (found === undefined) return undefined;
@@ -96,7 +99,7 @@ export class LanguageService implements Language {
     }
     const item = found.items[found.selectedItemIndex];
     let declaration = textOf(item.prefixDisplayParts);
-    let emphasis: Span | undefined;
+    let emphasis: TextSpan | undefined;
     for (const [i, { displayParts }] of item.parameters.entries()) {
       if (i > 0) declaration += textOf(item.separatorDisplayParts);
       const from = declaration.length;
@@ -127,7 +130,7 @@ function describe(
     | ts.QuickInfo
     | ts.CompletionEntryDetails,
   symbol: string,
-): Description {
+): SymbolDescription {
   const [summary, ...details] = textOf(documentation).split("\n\n");
   const { examples = [], others = [] } = Object.groupBy(
     tags,

@@ -20,10 +20,10 @@ import {
   planOfClaim,
 } from "../run/routes.ts";
 import {
+  type DisplayMode,
   isSamePlan,
   type Plan,
   programOf,
-  type View,
   withFlags,
 } from "../run/plan.ts";
 import { Cluster } from "./cluster/cluster.tsx";
@@ -151,7 +151,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   const isOld = lab.progress !== undefined ||
     shown !== undefined && !isSamePlan(shown.plan, plan);
   // The other views can change the run, so its explanation is left behind.
-  const showView = (view: View) =>
+  const showView = (view: DisplayMode) =>
     lab.visit({
       screen: "plan",
       plan: { ...plan, view, explanation: undefined },

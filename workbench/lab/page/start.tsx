@@ -13,7 +13,7 @@ import {
   Ring,
   SentenceText,
 } from "@glomers/viewer";
-import { type Target } from "@glomers/viewer/playback";
+import { type RingTarget } from "@glomers/viewer/playback";
 import { LiveCluster } from "../run/live_cluster.ts";
 import { liveCaption, withoutLoneWords } from "../run/live_caption.ts";
 
@@ -68,7 +68,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
       player.pause();
     };
   }, [player]);
-  const act = useMemo(() => (target: Target) => {
+  const act = useMemo(() => (target: RingTarget) => {
     touch(true);
     if (target.kind === "node") live.toggleNode(target.node);
     else if (target.kind === "link") live.toggleLink(target.link);
@@ -76,7 +76,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
     player.seek(live.now);
   }, [live, player]);
   const describeClick = useMemo(
-    () => (target: Target) => describeAction(live, target),
+    () => (target: RingTarget) => describeAction(live, target),
     [
       live,
     ],
@@ -180,7 +180,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
 }
 
 /** Returns a label for the effect of clicking a target. */
-function describeAction(live: LiveCluster, target: Target): string {
+function describeAction(live: LiveCluster, target: RingTarget): string {
   if (target.kind === "message") return "drop it";
   if (target.kind === "node") {
     const isDown = live.down.includes(target.node);

@@ -5,12 +5,12 @@
  * @module
  */
 import {
-  type Answer,
   internalErrorReport,
-  type Job,
   JobFailed,
   type JobResult,
-  type Request,
+  type PageRequest,
+  type WorkerJob,
+  type WorkerReply,
 } from "../run/protocol.ts";
 
 /** The error for a job that was canceled. */
@@ -43,7 +43,7 @@ function workerAddress(): string {
 let address: string | undefined;
 
 interface RunningJob {
-  readonly job: Job;
+  readonly job: WorkerJob;
   readonly resolve: (outcome: JobResult) => void;
   readonly reject: (error: Error) => void;
   readonly options: WorkerOptions;
@@ -74,12 +74,12 @@ export class Runner {
    * @throws {JobFailed} if the job fails or times out
    * @throws {JobCancelled} if the job is canceled
    */
-  run(job: Job, options: WorkerOptions = {}): Promise<JobResult> {
+  run(job: WorkerJob, options: WorkerOptions = {}): Promise<JobResult> {
     if (this.#current !== undefined) this.cancel();
     return new Promise((resolve, reject) => {
       this.#current = { job, resolve, reject, options, time: 0 };
       this.#worker ??= this.#start();
-      const request: Request = { id: ++this.#id, job };
+      const request: PageRequest = { id: ++this.#id, job };
       this.#worker.postMessage(request);
       this.#resetTimer();
     });
@@ -109,7 +109,8 @@ export class Runner {
   #start(): Worker {
     address ??= workerAddress();
     const worker = new Worker(address, { type: "module" });
-    worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#onAnswer(data);
+    worker.onmessage = ({ data }: MessageEvent<WorkerReply>) =>
+      this.#onAnswer(data);
     worker.onerror = (event) => {
       const message = `The worker crashed: ${event.message}`;
       // A worker that is not ready has run none of the program's code.
@@ -135,7 +136,7 @@ export class Runner {
     if (current !== undefined) how(current);
   }
 
-  #onAnswer(answer: Answer): void {
+  #onAnswer(answer: WorkerReply): void {
     if (answer.kind === "ready") {
       this.#isReady = true;
       if (this.#current !== undefined) this.#resetTimer();

@@ -6,10 +6,10 @@
  */
 import { isClient, type RunDocument } from "@glomers/analysis";
 import {
+  ClusterStates,
   linkKey,
   Recorded,
-  States,
-  type Target,
+  type RingTarget,
 } from "@glomers/viewer/playback";
 import { type FaultStep } from "@glomers/cluster/faults";
 
@@ -34,9 +34,9 @@ const [JUMP, DELAY] = [1000, 500];
 export function availableActions(
   run: RunDocument,
   time: number,
-  target: Target,
+  target: RingTarget,
 ): Offer[] {
-  const { nodes, cuts } = States.of(run).at(time);
+  const { nodes, cuts } = ClusterStates.of(run).at(time);
   if (target.kind === "link") {
     const { link } = target;
     const [a, b] = link;
@@ -80,7 +80,7 @@ export function availableActions(
 export const menuOf = (
   run: RunDocument,
   time: number,
-  target: Target,
+  target: RingTarget,
 ): Offer[] => [
   ...availableActions(run, time, target),
   ...target.kind === "link" ? offersOnLink(run, time, target.link) : [],

@@ -10,9 +10,9 @@ import { isClient } from "@glomers/analysis";
 import {
   type FaultRange,
   type MessageNow,
-  type Moment,
   type NodeNow,
-  type Shape,
+  type RingSnapshot,
+  type ScrubberShape,
   type Slot,
 } from "@glomers/viewer/playback";
 import { type JournalEvent, type Random } from "@glomers/cluster";
@@ -207,7 +207,7 @@ export class LiveCluster {
   }
 
   /** Returns the current state of the cluster for drawing. */
-  moment(): Moment {
+  moment(): RingSnapshot {
     return {
       nodes: this.nodes.map((node) => this.#nodeNow(node)),
       links: this.nodes.flatMap((a, i) =>
@@ -224,7 +224,7 @@ export class LiveCluster {
    * Returns the timeline of missing values, which covers about 30 s of real
    * time.
    */
-  shape(): Shape {
+  shape(): ScrubberShape {
     const start = Math.max(0, this.now - TIMELINE_SPAN);
     const [, last] = this.#steps.at(-1) ?? [0, 0];
     return {

@@ -34,7 +34,7 @@ export interface Plan {
   readonly steps: readonly FaultStep[];
   /** The source code of the edited programs, by path. */
   readonly edits: Readonly<Record<string, string>>;
-  readonly view: View;
+  readonly view: DisplayMode;
   /** The open lesson step, such as `broadcast/1_tell_all`. */
   readonly lesson?: string;
   /** The exercise stage whose check produced the run, such as `3c`. */
@@ -44,7 +44,7 @@ export interface Plan {
 }
 
 /** The way that a run is displayed. `story` is the run's report. */
-export type View = "play" | "story" | "simulate" | "compare";
+export type DisplayMode = "play" | "story" | "simulate" | "compare";
 
 /** Returns the path of a run's program, relative to the project root. */
 export const programOf = (run: SimulatedRun): string =>
@@ -136,7 +136,7 @@ export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
   return { ...plan, run: parseRun([...current, ...overrides, ...rest]) };
 }
 
-const views: readonly View[] = ["play", "story", "simulate", "compare"];
+const views: readonly DisplayMode[] = ["play", "story", "simulate", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
 const EXPLANATION = "explanation";
 const STAGE = "stage";

@@ -23,7 +23,7 @@ export interface ProgramSource {
 }
 
 /** A run for a worker to perform. */
-export interface Job extends PortableJob {
+export interface WorkerJob extends PortableJob {
   readonly source: ProgramSource;
   /** Whether to return the data that the page needs to display the run. */
   readonly wantsDocument?: true;
@@ -51,14 +51,14 @@ export interface Job extends PortableJob {
 export function workerJob(
   { run, faultPlan, want }: PortableJob,
   source: ProgramSource,
-): Job {
+): WorkerJob {
   return { run, faultPlan, want, source };
 }
 
 /** A message from the page to a worker. */
-export interface Request {
+export interface PageRequest {
   readonly id: number;
-  readonly job: Job;
+  readonly job: WorkerJob;
 }
 
 /** An error, with its location in the program if known. */
@@ -139,7 +139,7 @@ export interface LogLine {
 export const MAX_LOG = 1000;
 
 /** A message from a worker to the page. */
-export type Answer =
+export type WorkerReply =
   | { readonly kind: "ready" }
   /** The run has reached the virtual time `time`, in ms. */
   | { readonly id: number; readonly kind: "progress"; readonly time: number }
@@ -150,7 +150,7 @@ export type Answer =
   | { readonly id: number; readonly kind: "checking"; readonly time: number }
   /**
    * A message is about to be delivered to a node. See
-   * {@linkcode Job.reportDeliveriesFrom}.
+   * {@linkcode WorkerJob.reportDeliveriesFrom}.
    */
   | {
     readonly id: number;

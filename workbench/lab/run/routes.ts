@@ -24,12 +24,12 @@ import { firstMentionedTime } from "./lesson_text.ts";
 import {
   addressOf,
   currentViewName,
+  type DisplayMode,
   isSamePlan,
   type Plan,
   planForClaim,
   planIn,
   planOf,
-  type View,
 } from "./plan.ts";
 
 /** A screen of the lab, with its plan if it has one. */
@@ -78,12 +78,12 @@ const defaultFlags: Readonly<Record<"play" | "simulate", string>> = {
 };
 
 /** Returns the plan that a view shows when the URL has none. */
-export const firstPlan = (view: View): Plan => ({
+export const firstPlan = (view: DisplayMode): Plan => ({
   ...planOf(defaultFlags[view === "simulate" ? view : "play"].split(" ")),
   view,
 });
 
-const views: Readonly<Record<string, View>> = {
+const views: Readonly<Record<string, DisplayMode>> = {
   program: "play",
   simulate: "simulate",
   compare: "compare",

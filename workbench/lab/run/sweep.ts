@@ -84,7 +84,7 @@ export const sweepSettingsFor = (text: string): SweepSetting[] =>
  * The results for one value of the swept setting. Each measurement is the
  * median over several seeds.
  */
-export interface Point {
+export interface SweepPoint {
   readonly value: number;
   /**
    * The combined verdict, which is invalid if the run with any of the seeds was
@@ -131,7 +131,7 @@ export async function* sweep(
     readonly verdict: Verdict;
     readonly measured?: Measured;
   }>,
-): AsyncGenerator<Point> {
+): AsyncGenerator<SweepPoint> {
   const batches = valuesIn(values).map((value) => ({
     value,
     runs: Array.from({ length: SEEDS }, (_, i) => {

@@ -14,7 +14,7 @@ import {
   MESSAGES,
   navigatorPrototype,
   subtleCrypto,
-  type Values,
+  type VaryingProperties,
 } from "@glomers/cluster/web-guard";
 
 export { caught, start } from "@glomers/cluster/web-guard";
@@ -37,7 +37,7 @@ const functions: Functions = [
   ],
 ];
 
-const values: Values = [
+const values: VaryingProperties = [
   [globalThis, "", "fonts", undefined],
   [
     navigatorPrototype,

@@ -24,7 +24,11 @@ import {
 } from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
-import { type ErrorReport, type Job, type JobResult } from "../run/protocol.ts";
+import {
+  type ErrorReport,
+  type JobResult,
+  type WorkerJob,
+} from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadSource, withProgramPaths } from "./program.ts";
@@ -62,7 +66,7 @@ const PROGRESS = 100;
  * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(
-  job: Job,
+  job: WorkerJob,
   listener: Listener,
 ): Promise<JobResult> {
   const isDisplayed = job.wantsDocument || job.wantsOrigins;
@@ -78,7 +82,7 @@ export async function perform(
 }
 
 async function performOnce(
-  job: Job,
+  job: WorkerJob,
   listener: Listener,
   log: RunLog,
 ): Promise<JobResult> {

@@ -5,16 +5,16 @@
  */
 import "../global.ts";
 import "@glomers/bundles/older-engines";
-import { type Answer, type Request } from "../run/protocol.ts";
+import { type PageRequest, type WorkerReply } from "../run/protocol.ts";
 import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
 import { errorReportOf } from "./error_report.ts";
 
 // Save a reference to postMessage before the guard (see guard.ts) blocks access
 // to it.
-const post: (answer: Answer) => void = postMessage.bind(globalThis);
+const post: (answer: WorkerReply) => void = postMessage.bind(globalThis);
 
-addEventListener("message", async ({ data }: MessageEvent<Request>) => {
+addEventListener("message", async ({ data }: MessageEvent<PageRequest>) => {
   const { id, job } = data;
   try {
     const outcome = await perform(job, {

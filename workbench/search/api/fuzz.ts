@@ -3,7 +3,7 @@
  *
  * @module
  */
-export { ExhaustiveSearch, type Level } from "../fuzz/exhaustive.ts";
+export { ExhaustiveSearch, type SearchLevel } from "../fuzz/exhaustive.ts";
 export {
   parseSearchSpace,
   searchSpaceFlags,
@@ -17,7 +17,7 @@ export {
   type SavedFailure,
 } from "../fuzz/saved/format.ts";
 export { restoreFailure } from "../fuzz/saved/restore.ts";
-export { Retry, takeTurns } from "../fuzz/saved/retry.ts";
+export { FailureRetry, takeTurns } from "../fuzz/saved/retry.ts";
 export { withScript } from "../shrink/failing_run.ts";
 export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
 export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";

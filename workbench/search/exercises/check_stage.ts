@@ -45,7 +45,7 @@ const INTERPRETER_COST = 2;
 const USUAL_REQUESTS = 200;
 
 /** The program to check, and how to run it. */
-export interface CheckOptions {
+export interface StageCheckOptions {
   /** The path of the node program. */
   readonly program: string;
   /** Whether the program runs as a process. */
@@ -117,7 +117,7 @@ export const scripted = (
  */
 export function checkStage(
   stage: Stage,
-  options: CheckOptions,
+  options: StageCheckOptions,
 ): Promise<StageResult> {
   return new StageChecker(stage, options).run();
 }
@@ -136,7 +136,7 @@ class StageChecker {
 
   constructor(
     private readonly stage: Stage,
-    private readonly options: CheckOptions,
+    private readonly options: StageCheckOptions,
   ) {
     const { program, isExecutable, hasFewerRuns = isExecutable, level } =
       options;

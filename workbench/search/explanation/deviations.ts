@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Evidence, formatTime } from "@glomers/analysis/explanation";
+import { type CitedEvents, formatTime } from "@glomers/analysis/explanation";
 import { counted, stringifyJson } from "@glomers/common";
 import { NEMESIS, type Op } from "@glomers/checkers/history";
 import { type FaultStep } from "@glomers/cluster/faults";
@@ -23,7 +23,7 @@ export interface Deviation {
   /** The virtual time of the event that the text describes, in ms. */
   readonly at: number;
   readonly text: string;
-  readonly evidence: Evidence;
+  readonly evidence: CitedEvents;
   /** The steps that begin it. */
   readonly steps: readonly FaultStep[];
   /** The few moments that show its effect. */
@@ -138,7 +138,7 @@ function faultsOf(
 const evidenceOf = (
   faults: readonly Fault[],
   messages: readonly (RecordedMessage | undefined)[] = [],
-): Evidence => ({
+): CitedEvents => ({
   messages: [...new Set(messages.flatMap((message) => message?.id ?? []))],
   history: faults.flatMap(({ start, end }) => [start, end]).flatMap((event) =>
     event?.index ?? []

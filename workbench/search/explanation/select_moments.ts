@@ -34,7 +34,7 @@ const SAME_KIND = 0.8;
 const SAME_CONTENT_ELSEWHERE = 0.5;
 const SOURCE = 1.2;
 
-export interface Selection {
+export interface MomentSelection {
   /** The moments that are shown by default. */
   readonly major: ReadonlySet<Moment>;
   /** The major and the minor moments. */
@@ -47,7 +47,7 @@ export interface Selection {
 export function selectMoments(
   facts: FailureFacts,
   decisive: readonly Moment[],
-): Selection {
+): MomentSelection {
   const { index, flow, symptom, deviations } = facts;
   const recoveredAt = deviations.reduce(
     (last, { at, recovery }) => Math.max(last, recovery?.at ?? at),

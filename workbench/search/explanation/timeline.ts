@@ -17,7 +17,7 @@ import { type Deviation } from "./deviations.ts";
 import { type MessageIndex, partyOf } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts } from "./scores.ts";
-import { FEW_FAULTS, type Selection } from "./select_moments.ts";
+import { FEW_FAULTS, type MomentSelection } from "./select_moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
 import { isDestructive } from "./state_changes.ts";
 
@@ -53,7 +53,7 @@ export function faultEntry(
 /** @param isMinimal whether each fault was shown to be necessary */
 export function timelineOf(
   facts: FailureFacts,
-  selection: Selection,
+  selection: MomentSelection,
   isMinimal: boolean,
   found?: FoundDamage,
 ): TimelineEntry[] {
@@ -73,7 +73,7 @@ export function timelineOf(
 /** Of many faults, the path has the main outages and all that touch its messages. */
 function faultsOnPath(
   { deviations, index, symptom: { end, values } }: FailureFacts,
-  { all, major }: Selection,
+  { all, major }: MomentSelection,
   isMinimal: boolean,
 ): TimelineEntry[] {
   const outages = deviations.filter(({ steps }) => !("message" in steps[0]));
@@ -109,7 +109,7 @@ const detailFields = (
 function momentEntry(
   copies: readonly Moment[],
   { index, symptom }: FailureFacts,
-  { stall, doubleStore }: Selection,
+  { stall, doubleStore }: MomentSelection,
 ): TimelineEntry {
   const [moment] = copies;
   const { time: at, node, message, loss, location } = moment;

@@ -33,7 +33,7 @@ export interface ExhaustiveOptions {
 }
 
 /** The progress of the search with one number of requests. */
-export interface Level {
+export interface SearchLevel {
   readonly requests: number;
   /** The number of schedules that were run to their end and checked. */
   schedules: number;
@@ -79,7 +79,7 @@ function operationsOf({ workload, run }: ExhaustiveOptions): string[][] {
 
 /** A depth-first search over schedules. */
 export class ExhaustiveSearch {
-  readonly levels: Level[] = [];
+  readonly levels: SearchLevel[] = [];
   /** The shortest failing schedule so far. */
   failure: FailingRun | undefined;
   /** The first verdict that was neither valid nor invalid. */
@@ -151,7 +151,7 @@ export class ExhaustiveSearch {
   }
 
   /** Counts a run, and returns the tasks that branch off from it. */
-  #record({ run }: SeedJob, verdict: Verdict, level: Level): Task[] {
+  #record({ run }: SeedJob, verdict: Verdict, level: SearchLevel): Task[] {
     if (verdict.exploration === undefined) {
       this.failure ??= { run, verdict };
       return [];

@@ -8,10 +8,10 @@ import { camel, type Flag, type Flags, UsageError } from "@glomers/flags";
 import {
   minNodeCount,
   nodeFlags,
+  OPTION_ROLES,
   OPTION_ROWS,
   type OptionRow,
   program,
-  ROLES,
   type SimulatedRun,
   simulatedRun,
   withWorkload,
@@ -56,7 +56,7 @@ const clusterFlags = {
 export const searchSpaceFlags: Flags = {
   ...clusterFlags,
   ...Object.fromEntries(
-    OPTION_ROWS.filter(({ role }) => ROLES[role].isFuzzFlag)
+    OPTION_ROWS.filter(({ role }) => OPTION_ROLES[role].isFuzzFlag)
       .map((row) => [row.name, fuzzFlagOf(row)]),
   ),
 };

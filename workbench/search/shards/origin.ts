@@ -19,7 +19,7 @@ import { isCompiled } from "@glomers/cluster/system";
 import { type SimulatedRun } from "@glomers/cluster/options";
 
 /** A file or folder that was given as the value of a command-line flag. */
-export interface Input {
+export interface InputPath {
   /** The absolute path on the shard's machine. */
   readonly path: string;
   /** The result of {@linkcode digestOf} when the shard started. */
@@ -33,7 +33,7 @@ export interface Origin {
    * The run's inputs, starting with the program. Empty for the `soak` command,
    * which runs the project's own solutions.
    */
-  readonly inputs: readonly Input[];
+  readonly inputs: readonly InputPath[];
 }
 
 /** The files that make up a program in Go or Rust. */

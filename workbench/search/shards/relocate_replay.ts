@@ -11,7 +11,7 @@ import { relative, resolve } from "node:path";
 import process from "node:process";
 import { pathArgument, quoted } from "@glomers/flags";
 import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
-import { digestOf, type Input, type Origin } from "./origin.ts";
+import { digestOf, type InputPath, type Origin } from "./origin.ts";
 
 /**
  * Matches a replay command and its arguments. The command follows a label on an
@@ -60,7 +60,7 @@ function relocate(
   const programIndex =
     args.findIndex((word) => ["--program", "--bin"].includes(word)) + 1;
   const program = pathArgument(args[programIndex]);
-  const inputs: readonly Input[] = origin?.inputs.length
+  const inputs: readonly InputPath[] = origin?.inputs.length
     ? origin.inputs
     : [{ path: resolve(folder, program) }];
 
@@ -88,7 +88,7 @@ function relocate(
     `of ${missing.join(", ")}.`;
 }
 
-function isCopyOf({ digest }: Input, path: string): boolean {
+function isCopyOf({ digest }: InputPath, path: string): boolean {
   return existsSync(path) &&
     (digest === undefined || digestOf(path) === digest);
 }

@@ -39,7 +39,7 @@ export const sizeOf = (seeds: number, { index, count }: Shard): number =>
   Math.max(0, Math.ceil((seeds - index + 1) / count));
 
 /** The settings of a search, which are the same for all shards. */
-export interface Search {
+export interface ShardedSearch {
   readonly command: "simulate" | "soak";
   /** The common prefix of all seeds. */
   readonly base: string;
@@ -78,7 +78,7 @@ interface Example {
 
 /** The contents of a result file. */
 export interface TallyFile extends UncaughtCount {
-  readonly search: Search;
+  readonly search: ShardedSearch;
   readonly shard: Shard;
   readonly cells: readonly Cell[];
   /** The number of failed seeds with each anomaly. */
@@ -101,7 +101,7 @@ export interface TallyFile extends UncaughtCount {
 
 /** Checks whether a search had nemeses, but predates `--nemesis-schedule`. */
 export function lacksSchedule(
-  { command, run, nemesisSchedule }: Search,
+  { command, run, nemesisSchedule }: ShardedSearch,
 ): boolean {
   if (command === "soak") return nemesisSchedule === undefined;
   return isObject(run) && !("nemesisSchedule" in run) &&
@@ -119,7 +119,7 @@ export class Tally {
   #unreproduced = 0;
   #uncaught = 0;
 
-  constructor(readonly search: Search, readonly shard: Shard) {}
+  constructor(readonly search: ShardedSearch, readonly shard: Shard) {}
 
   /**
    * Counts a seed. Seeds must be added in numerical order.

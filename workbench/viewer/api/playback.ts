@@ -10,16 +10,16 @@ export { Pace } from "../playback/pace.ts";
 export {
   type FaultRange,
   scaleOf,
-  type Shape,
+  type ScrubberShape,
   shapeOf,
 } from "../playback/shape.ts";
 export { clamp } from "../ring/layout.ts";
 export {
   type MessageNow,
-  type Moment,
   type NodeNow,
+  type RingSnapshot,
+  type RingTarget,
   type Slot,
-  type Target,
 } from "../ring/moment.ts";
 export { Recorded } from "../ring/recorded.ts";
-export { linkKey, States } from "../ring/state.ts";
+export { ClusterStates, linkKey } from "../ring/state.ts";

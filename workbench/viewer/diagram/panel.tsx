@@ -14,7 +14,7 @@ import { exchangeOf } from "./messages/exchange.ts";
 import { type Scene, type Selection } from "./scene.ts";
 import { describeBlockedSenders } from "./bands.ts";
 import { lostMessages } from "./messages/lost_messages.ts";
-import { Traffic } from "./messages/traffic.ts";
+import { LaneTraffic } from "./messages/traffic.ts";
 import { nameOf } from "./selection_text.ts";
 import { type Actions } from "../report/actions.ts";
 import { MessageChanges } from "../variables/changes.tsx";
@@ -56,7 +56,7 @@ function Message({ scene, at, actions }: {
     events.messages;
   const name = (i: number) =>
     `${types[type[i]]}, ${names[from[i]]} → ${names[to[i]]}`;
-  const before = Traffic.of(events).receivedBefore(at, 5);
+  const before = LaneTraffic.of(events).receivedBefore(at, 5);
   const partitions = scene.run.faults.flatMap((
     { start, end = Infinity, unheard },
     i,

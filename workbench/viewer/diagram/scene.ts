@@ -12,7 +12,7 @@ import { type Frame, projection, timeAt } from "./frame.ts";
 import { type Lanes, lanesOf } from "./lanes.ts";
 import { findLateMessages } from "./messages/late.ts";
 import { distanceTo, lineOf } from "./messages/lines.ts";
-import { MessageIndex } from "./messages/message_index.ts";
+import { MessageTimeIndex } from "./messages/message_index.ts";
 import { OperationIndex } from "./operations/operation_index.ts";
 
 /** A selected message, operation or fault. */
@@ -37,7 +37,7 @@ export interface Scene {
    */
   readonly late: () => Uint8Array;
   /** The message index. Absent if the run has no journal. */
-  readonly index?: MessageIndex;
+  readonly index?: MessageTimeIndex;
   readonly events?: Events;
 }
 
@@ -53,7 +53,7 @@ export function sceneOf(run: RunDocument): Scene {
     late: () => late ??= findLateMessages(run),
   };
   if (messages === undefined) return scene;
-  const index = new MessageIndex(messages, lanes);
+  const index = new MessageTimeIndex(messages, lanes);
   const { from, to } = index;
   const deaths = lanes.all.map(({ kind, name }) =>
     kind !== "node"

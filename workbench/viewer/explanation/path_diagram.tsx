@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type PathLayout, type Point } from "./path_layout.ts";
+import { type PathLayout, type PathPoint } from "./path_layout.ts";
 
 /** The distance from the top of a row to the middle of its first line, in px. */
 const FIRST_LINE = 12;
@@ -19,7 +19,7 @@ export function PathDiagram({ layout, edges }: {
   const x = (lane: number): string => `${100 * (lane + 0.5) / lanes.length}%`;
   const y = (row: number): number =>
     Number.isInteger(row) ? edges[row] + FIRST_LINE : edges[Math.ceil(row)];
-  const between = (from: Point, to: Point) => ({
+  const between = (from: PathPoint, to: PathPoint) => ({
     x1: x(from.lane),
     y1: y(from.row),
     x2: x(to.lane),

@@ -8,20 +8,20 @@ import { isClient } from "@glomers/analysis";
 import { type TimelineEntry } from "@glomers/analysis/explanation";
 
 /** A place in the diagram. Row 1.5 lies between the rows 1 and 2. */
-export interface Point {
+export interface PathPoint {
   readonly lane: number;
   readonly row: number;
 }
 
 /** A message to one recipient. */
 interface Arrow {
-  readonly from: Point;
-  readonly to: Point;
+  readonly from: PathPoint;
+  readonly to: PathPoint;
   readonly isLost: boolean;
 }
 
 /** A fault on one node's lane. */
-interface FaultMark extends Point {
+interface FaultMark extends PathPoint {
   readonly fault: number;
   /** The row at which the fault ended. */
   readonly endRow: number;
@@ -32,7 +32,7 @@ export interface PathLayout {
   readonly lanes: readonly string[];
   readonly arrows: readonly Arrow[];
   /** The events without a message, such as timers. */
-  readonly events: readonly Point[];
+  readonly events: readonly PathPoint[];
   readonly faults: readonly FaultMark[];
 }
 
@@ -43,12 +43,12 @@ const laneName = (party: string): string => isClient(party) ? CLIENTS : party;
 
 export function layOutPath(entries: readonly TimelineEntry[]): PathLayout {
   const lanes = lanesOf(entries);
-  const point = (party: string, row: number): Point => ({
+  const point = (party: string, row: number): PathPoint => ({
     lane: lanes.indexOf(laneName(party)),
     row,
   });
   const arrows: Arrow[] = [];
-  const events: Point[] = [];
+  const events: PathPoint[] = [];
   const faults: FaultMark[] = [];
   for (const [row, entry] of entries.entries()) {
     const { fault, nodes = [], until, from, to = [], node } = entry;

@@ -4,7 +4,7 @@
  * @module
  */
 import { useEffect, useMemo } from "preact/hooks";
-import { type Shape } from "./shape.ts";
+import { type ScrubberShape } from "./shape.ts";
 import { type Player } from "./player.ts";
 import { usePlayhead } from "./playhead_now.ts";
 import { Scrubber } from "./scrubber.tsx";
@@ -25,7 +25,7 @@ const prefersReducedMotion = () =>
 const isPlayingNow = ({ isPlaying }: Player) => isPlaying;
 
 export function PlaybackControls({ shape, player, step }: {
-  readonly shape: Shape;
+  readonly shape: ScrubberShape;
   readonly player: Player;
   /** Returns the time of the next or previous event. */
   readonly step: (time: number, direction: -1 | 1) => number;

@@ -6,7 +6,7 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { moment } from "../ui/scale.ts";
 import { ticks } from "../ui/ticks.ts";
-import { scaleOf, type Shape } from "./shape.ts";
+import { scaleOf, type ScrubberShape } from "./shape.ts";
 import { blank, useSize } from "../ui/canvas.ts";
 import { type Colors, useColors } from "../ui/colors.ts";
 import { FONT, hatch, write } from "../ui/pen.ts";
@@ -29,7 +29,7 @@ const NARROW = 420;
 const MIN_Y_RANGE = 4;
 
 export function Scrubber({ shape, player }: {
-  readonly shape: Shape;
+  readonly shape: ScrubberShape;
   readonly player: Player;
 }) {
   const ref = useRef<HTMLDivElement>(null);
@@ -103,11 +103,11 @@ export function Scrubber({ shape, player }: {
 
 const timeOf = ({ time }: Player) => time;
 
-const countAt = ({ steps }: Shape, time: number): number =>
+const countAt = ({ steps }: ScrubberShape, time: number): number =>
   steps.findLast(([at]) => at <= time)?.[1] ?? 0;
 
 interface StripPicture {
-  readonly shape: Shape;
+  readonly shape: ScrubberShape;
   readonly colors: Colors;
   readonly width: number;
   readonly height: number;

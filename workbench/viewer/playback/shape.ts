@@ -22,7 +22,7 @@ import { ValuesNow } from "../ring/values_now.ts";
 /**
  * The curve that the scrubber draws. Lists of runs also show it as a thumbnail.
  */
-export interface Shape {
+export interface ScrubberShape {
   /** The name of the plotted quantity, such as `Values missing from a node`. */
   readonly caption: string;
   /** A shorter caption for narrow screens, such as `Missing values`. */
@@ -44,7 +44,7 @@ export interface FaultRange extends TimeRange {
   readonly byHand: boolean;
 }
 
-type Curve = Pick<Shape, "caption" | "shortCaption" | "steps">;
+type Curve = Pick<ScrubberShape, "caption" | "shortCaption" | "steps">;
 
 /**
  * The function that computes each workload's curve. For workloads not listed
@@ -66,7 +66,7 @@ const curves: Readonly<Record<string, (run: RunDocument) => Curve>> = {
   "rw-register": writesUnseen,
 };
 
-export function shapeOf(run: RunDocument): Shape {
+export function shapeOf(run: RunDocument): ScrubberShape {
   const { workload, valid, duration, faults } = run;
   const count = Object.hasOwn(curves, workload) ? curves[workload] : requests;
   return {
@@ -224,7 +224,7 @@ const FOLDED = 0.03;
  * Returns functions that convert between times and positions (0 to 1) on the
  * scrubber.
  */
-export function scaleOf({ start, end, fold }: Shape): {
+export function scaleOf({ start, end, fold }: ScrubberShape): {
   at(time: number): number;
   timeAt(share: number): number;
 } {

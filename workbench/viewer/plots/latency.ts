@@ -14,7 +14,7 @@ const outcomes = ["ok", "info", "fail"] as const;
 export type Outcome = typeof outcomes[number];
 
 /** The operations that share a kind and an outcome. */
-export interface Group {
+export interface LatencyGroup {
   readonly f: string;
   readonly type: Outcome;
   /** Indexes into the run's operations, ordered by start time. */
@@ -25,7 +25,7 @@ export interface Group {
  * Groups operations by kind, in order of first appearance, and then by outcome,
  * with `ok` first.
  */
-export function groupsOf(operations: readonly Operation[]): Group[] {
+export function groupsOf(operations: readonly Operation[]): LatencyGroup[] {
   const groups = new Map<string, Map<Outcome, number[]>>();
   operations.forEach(({ f, type, end }, i) => {
     if (type === "open" || end === undefined) return;
@@ -75,7 +75,7 @@ export function quantilesOverTime(
 /** Returns a group's completions per second in each bucket. */
 export const ratesOfGroup = (
   allOperations: readonly Operation[],
-  { operations }: Group,
+  { operations }: LatencyGroup,
   buckets: Buckets,
 ): number[] =>
   ratesOf(

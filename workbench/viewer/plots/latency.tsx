@@ -7,8 +7,8 @@
 import { useMemo, useState } from "preact/hooks";
 import { bucketsOf, middlesOf } from "./buckets.ts";
 import {
-  type Group,
   groupsOf,
+  type LatencyGroup,
   latencyOf,
   quantilesOverTime,
   shownQuantiles,
@@ -26,7 +26,7 @@ import {
   shapeOf,
   trace,
 } from "./marks.ts";
-import { type Column, type Scales } from "./paint.ts";
+import { type PlotSeries, type Scales } from "./paint.ts";
 import { Plot } from "./plot.tsx";
 
 /**
@@ -62,7 +62,7 @@ export function Latency(props: TabProps) {
     return {
       times: middlesOf(buckets),
       values,
-      columns: values.map((column, i): Column => ({
+      columns: values.map((column, i): PlotSeries => ({
         values: column.map((latency) =>
           latency === null ? null : Math.max(SHORTEST, latency)
         ),
@@ -197,7 +197,7 @@ const axisText = (ms: number) =>
  */
 function rawOf(
   run: RunDocument,
-  groups: readonly Group[],
+  groups: readonly LatencyGroup[],
   kinds: readonly string[],
 ) {
   const rows = groups.flatMap(({ operations }, group) =>
@@ -205,7 +205,7 @@ function rawOf(
   ).toSorted((a, b) => a.start - b.start);
   const latencies = rows.map((row) => Math.max(SHORTEST, latencyOf(row)));
   const wrong = namedIn(run);
-  const columns = groups.map(({ f, type }, group): Column => {
+  const columns = groups.map(({ f, type }, group): PlotSeries => {
     return {
       values: rows.map((row, i) => row.group === group ? latencies[i] : null),
       style: pointStyle(
@@ -215,7 +215,7 @@ function rawOf(
       ),
     };
   });
-  const named: Column = {
+  const named: PlotSeries = {
     values: rows.map(({ at }, i) => wrong.has(at) ? latencies[i] : null),
     style: {
       color: "bad",

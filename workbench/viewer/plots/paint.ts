@@ -13,7 +13,7 @@ export const FONT = "12px system-ui, sans-serif";
 const OVERHANG = 4;
 
 /** One series of a plot. */
-export interface Column {
+export interface PlotSeries {
   readonly values: readonly (number | null)[];
   readonly style: LineStyle | PointStyle;
 }
@@ -38,7 +38,7 @@ export interface Field extends Scales {
  */
 const PART = 100;
 
-export function seriesOf({ style }: Column, colors: Colors): uPlot.Series {
+export function seriesOf({ style }: PlotSeries, colors: Colors): uPlot.Series {
   const stroke = colors[style.color];
   if ("dash" in style) {
     return {

@@ -14,10 +14,10 @@ import { onThemeChange } from "../ui/theme.ts";
 import { ticks, timeTicks } from "../ui/ticks.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
 import {
-  type Column,
   type Field,
   FONT,
   paintMarks,
+  type PlotSeries,
   type Scales,
   scalesOf,
   seriesOf,
@@ -54,7 +54,7 @@ interface PlotProps {
   text?(value: number): string;
   /** The x values of the columns in ms, in ascending order. */
   readonly times?: readonly number[];
-  readonly columns?: readonly Column[];
+  readonly columns?: readonly PlotSeries[];
   paint?(field: Field): void;
   /**
    * Called with the index into `times` at the pointer's position, or with

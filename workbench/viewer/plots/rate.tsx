@@ -18,7 +18,7 @@ import {
   outcomeLabels,
   pointStyle,
 } from "./marks.ts";
-import { type Column } from "./paint.ts";
+import { type PlotSeries } from "./paint.ts";
 import { Plot } from "./plot.tsx";
 
 interface Series {
@@ -89,7 +89,7 @@ function RatePlot(
   const [hovered, hover] = useState<number>();
   const { times, columns } = useMemo(() => ({
     times: middlesOf(bucketsOf(run.duration)),
-    columns: series.flatMap(({ values, style, marks }): Column[] => [
+    columns: series.flatMap(({ values, style, marks }): PlotSeries[] => [
       { values, style },
       ...marks === undefined ? [] : [{
         values: values.map((value) => value > 0 ? value : null),

@@ -12,7 +12,7 @@ import {
 import { type Buckets, ratesOf } from "./buckets.ts";
 
 /** The traffic of one message type between servers. */
-export interface Stream {
+export interface MessageStream {
   readonly type: string;
   readonly count: number;
   /** Messages per second in each bucket. */
@@ -41,7 +41,7 @@ export function streamsOf(
   messages: Messages,
   buckets: Buckets,
   maxStreams = 6,
-): Stream[] {
+): MessageStream[] {
   const { types, type, sent, sampling } = messages;
   const times = new Map<number, number[]>();
   betweenServers(messages).forEach((isBetweenServers, i) => {
@@ -53,7 +53,7 @@ export function streamsOf(
     : sorted;
   const others = sorted.slice(named.length);
   const rest = others.flatMap(([, sendTimes]) => sendTimes);
-  const stream = (type: string, times: readonly number[]): Stream => ({
+  const stream = (type: string, times: readonly number[]): MessageStream => ({
     type,
     count: times.length * sampling,
     rates: ratesOf(buckets, times, sampling),

@@ -8,11 +8,11 @@ import { Fragment } from "preact";
 import { type HighlightMode } from "../diagram/highlight.ts";
 import { whole } from "../diagram/view.ts";
 import { OneOf } from "../ui/choice.tsx";
-import { type Place } from "./use_place.ts";
+import { type DiagramPlace } from "./use_place.ts";
 
 interface DiagramBarProps {
   readonly run: RunDocument;
-  readonly place: Place;
+  readonly place: DiagramPlace;
   /** The value whose route can be highlighted. */
   readonly subject?: string | number;
   readonly filter: string;

@@ -16,7 +16,7 @@ import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Selection } from "../diagram/scene.ts";
 import { momentsOf, step } from "../playback/moments.ts";
-import { type Target } from "../ring/moment.ts";
+import { type RingTarget } from "../ring/moment.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { ValuesNow } from "../ring/values_now.ts";
@@ -104,7 +104,7 @@ export function RunScreen(props: RunScreenProps) {
     actions.show(selection);
     scrollToPart("messages");
   };
-  const act = (target: Target) => {
+  const act = (target: RingTarget) => {
     if (target.kind === "message") {
       return show({ kind: "message", at: target.message });
     }
@@ -303,7 +303,7 @@ function scrollToPart(id: string): void {
   part?.focus({ preventScroll: true });
 }
 
-const describeClick = (target: Target): string =>
+const describeClick = (target: RingTarget): string =>
   target.kind === "node"
     ? `show messages of ${target.node}`
     : target.kind === "link"

@@ -95,7 +95,7 @@ export function tokensOf(run: RunDocument): string | undefined {
 }
 
 /** A measurement formatted as text, with the limits that apply to it. */
-export interface Fact {
+export interface FormattedFigure {
   readonly text: string;
   readonly beside: readonly Limit[];
 }
@@ -111,7 +111,7 @@ export interface Limit {
  * Returns a run's message cost and latencies, omitting any that are unavailable
  * or would be misleading.
  */
-export function factsOf(run: RunDocument): Fact[] {
+export function factsOf(run: RunDocument): FormattedFigure[] {
   return [costOf(run), propagationOf(run), latencyOf(run)]
     .filter((fact) => fact !== undefined);
 }
@@ -127,7 +127,7 @@ function figureOf({ figures }: RunDocument, id: FigureId): Figure | undefined {
  */
 const ALLOWANCE = { perOperation: 5, perSecond: 50 };
 
-function costOf(run: RunDocument): Fact | undefined {
+function costOf(run: RunDocument): FormattedFigure | undefined {
   const cost = figureOf(run, "messages-per-operation");
   if (cost === undefined) return undefined;
   const { length } = run.nodes;
@@ -147,7 +147,7 @@ function costOf(run: RunDocument): Fact | undefined {
 }
 
 /** Describes how long values took to become visible to all reads. */
-function propagationOf(run: RunDocument): Fact | undefined {
+function propagationOf(run: RunDocument): FormattedFigure | undefined {
   const median = figureOf(run, "median-stable-latency");
   const max = figureOf(run, "max-stable-latency");
   if (median === undefined || max === undefined) return undefined;
@@ -162,7 +162,7 @@ function propagationOf(run: RunDocument): Fact | undefined {
 }
 
 /** Describes the latency, which is measured only for successful operations. */
-function latencyOf(run: RunDocument): Fact | undefined {
+function latencyOf(run: RunDocument): FormattedFigure | undefined {
   const median = figureOf(run, "median-latency");
   const max = figureOf(run, "max-latency");
   if (median === undefined || max === undefined) return undefined;

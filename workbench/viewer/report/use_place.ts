@@ -20,7 +20,7 @@ import { type Scene } from "../diagram/scene.ts";
 export const SETTLE_MS = 150;
 
 /** The diagram's state, and the means to change it. */
-export interface Place {
+export interface DiagramPlace {
   readonly state: DiagramState;
   /** The latest state, including changes that have not been rendered yet. */
   readonly latest: { readonly current: DiagramState };
@@ -31,7 +31,7 @@ export interface Place {
  * Holds the diagram's state. If the report manages the URL, also keeps the
  * state in sync with the URL fragment.
  */
-export function usePlace(scene: Scene, hasAddress: boolean): Place {
+export function usePlace(scene: Scene, hasAddress: boolean): DiagramPlace {
   const { run } = scene;
   const [place, setPlace] = useState<DiagramState>(() =>
     (hasAddress ? parseFragment(location.hash, run) : undefined) ??

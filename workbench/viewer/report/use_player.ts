@@ -10,7 +10,7 @@ import { openingOf } from "./run_screen.tsx";
 import { Player } from "../playback/player.ts";
 import { Pace } from "../playback/pace.ts";
 import { shapeOf } from "../playback/shape.ts";
-import { type Place } from "./use_place.ts";
+import { type DiagramPlace } from "./use_place.ts";
 
 /**
  * The left and right bounds within which the playhead is kept during playback,
@@ -24,7 +24,7 @@ const [NEAREST, FARTHEST] = [0.1, 0.85];
  */
 export function usePlayer(
   run: RunDocument,
-  { state: { finding }, go, latest }: Place,
+  { state: { finding }, go, latest }: DiagramPlace,
   hostPlayer?: Player,
 ): Player {
   const defaultPlayer = useMemo(() => {

@@ -10,7 +10,7 @@ import { timesOf } from "../diagram/initial_view.ts";
 import { type Scene, type Selection } from "../diagram/scene.ts";
 import { alongChain, alongLane } from "../diagram/messages/steps.ts";
 import { around, pan, type View, whole, zoom } from "../diagram/view.ts";
-import { type Place } from "./use_place.ts";
+import { type DiagramPlace } from "./use_place.ts";
 
 /** How far an arrow key scrolls the lanes, in pixels. */
 const SCROLL_STEP = 60;
@@ -26,7 +26,7 @@ interface Controls {
 /** Handles the shortcuts while the component is mounted. */
 export function useShortcuts(
   scene: Scene,
-  { go, latest }: Place,
+  { go, latest }: DiagramPlace,
   { find, setScroll, showKeys }: Controls,
 ): void {
   const { run } = scene;

@@ -31,7 +31,7 @@ import { useShortcuts } from "./use_shortcuts.ts";
 import { DiagramBar } from "./diagram_bar.tsx";
 
 /** A page that embeds the report and manages the URL itself. */
-export interface Host {
+export interface EmbeddingPage {
   /** The host's player, which controls the report's playback time. */
   readonly player: Player;
 }
@@ -39,7 +39,7 @@ export interface Host {
 /** Renders a report. Without a `host`, the report is the whole page. */
 export function Report({ run, host }: {
   readonly run: RunDocument;
-  readonly host?: Host;
+  readonly host?: EmbeddingPage;
 }) {
   const isHost = host !== undefined;
   const scene = useMemo(() => sceneOf(run), [run]);

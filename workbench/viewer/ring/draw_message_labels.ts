@@ -5,8 +5,8 @@ import { fieldsOf } from "../ui/message_fields.ts";
 import { FONT, write } from "../ui/pen.ts";
 import { reachOf } from "./draw_message_marks.ts";
 import { type Layout, MIN_FONT_SIZE } from "./layout.ts";
-import { type Moment } from "./moment.ts";
-import { boxOf, obstaclesOf, type Placed } from "./placement.ts";
+import { type RingSnapshot } from "./moment.ts";
+import { boxOf, obstaclesOf, type PlacedMessage } from "./placement.ts";
 import { type Pen } from "./stamp.ts";
 
 /** The maximum number of messages in flight for which labels are drawn. */
@@ -24,8 +24,8 @@ export function drawMessageLabels(
   pen: Pen,
   layout: Layout,
   colors: Colors,
-  moment: Moment,
-  placed: readonly Placed[],
+  moment: RingSnapshot,
+  placed: readonly PlacedMessage[],
 ): void {
   if (placed.length > MAX_MESSAGES) return;
   const labels = new Labels();

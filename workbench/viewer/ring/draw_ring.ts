@@ -16,26 +16,26 @@ import {
 import {
   type LinkNow,
   type MessageNow,
-  type Moment,
   type NodeNow,
   type Rim,
-  type Target,
+  type RingSnapshot,
+  type RingTarget,
 } from "./moment.ts";
 import { drawRole } from "./draw_role.ts";
 import { drawMessageLabels } from "./draw_message_labels.ts";
 import { drawMessageMarks } from "./draw_message_marks.ts";
-import { type Placed, placeMessages } from "./placement.ts";
+import { type PlacedMessage, placeMessages } from "./placement.ts";
 import { linkKey } from "./state.ts";
 import { type Colors } from "../ui/colors.ts";
 import { FONT, write } from "../ui/pen.ts";
 import { type Pen, stamp } from "./stamp.ts";
 
 export interface RingPicture {
-  readonly moment: Moment;
+  readonly moment: RingSnapshot;
   readonly layout: Layout;
   readonly colors: Colors;
   /** The target under the pointer, with a description of what a click does. */
-  readonly over?: { readonly target: Target; readonly label: string };
+  readonly over?: { readonly target: RingTarget; readonly label: string };
   /** A node that the user is prompted to click, with the prompt's text. */
   readonly invite?: { readonly node: string; readonly label: string };
 }
@@ -163,7 +163,7 @@ function drawMarked(
 function drawTrails(
   pen: Pen,
   { layout, colors }: RingPicture,
-  placed: readonly Placed[],
+  placed: readonly PlacedMessage[],
 ): void {
   const trails = placed.flatMap(({ message, at }) => {
     const share = Math.max(0, message.share - 0.34);
@@ -527,8 +527,8 @@ function drawHint(pen: Pen, { moment, layout, colors, over }: RingPicture) {
 }
 
 function placeOf(
-  target: Target,
-  moment: Moment,
+  target: RingTarget,
+  moment: RingSnapshot,
   layout: Layout,
 ): Point | undefined {
   if (target.kind === "message") {

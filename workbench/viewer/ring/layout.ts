@@ -9,7 +9,7 @@ import {
   type LinkNow,
   MAX_DETAILED_NODES,
   type MessageNow,
-  type Moment,
+  type RingSnapshot,
 } from "./moment.ts";
 
 export interface Point {
@@ -59,7 +59,7 @@ const COMPACT_HEIGHT = 300;
 const [ROUND, WIDE] = [1.28, 1.6];
 
 export function layoutOf(
-  { nodes, services = [] }: Pick<Moment, "nodes" | "services">,
+  { nodes, services = [] }: Pick<RingSnapshot, "nodes" | "services">,
   width: number,
   height: number,
 ): Layout {

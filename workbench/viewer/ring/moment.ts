@@ -80,7 +80,7 @@ export interface MessageNow {
   readonly lost?: number;
 }
 
-export interface Moment {
+export interface RingSnapshot {
   readonly nodes: readonly NodeNow[];
   /** The names of services, such as `lin-kv`. */
   readonly services?: readonly string[];
@@ -89,7 +89,7 @@ export interface Moment {
 }
 
 /** A clickable item in the ring. */
-export type Target =
+export type RingTarget =
   | { readonly kind: "node"; readonly node: string }
   | { readonly kind: "link"; readonly link: readonly [string, string] }
   /** A message, identified by its {@linkcode MessageNow.id}. */

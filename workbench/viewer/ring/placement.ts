@@ -17,11 +17,15 @@ import {
   type Point,
   pointOf,
 } from "./layout.ts";
-import { MAX_DETAILED_NODES, type MessageNow, type Moment } from "./moment.ts";
+import {
+  MAX_DETAILED_NODES,
+  type MessageNow,
+  type RingSnapshot,
+} from "./moment.ts";
 import { linkKey } from "./state.ts";
 
 /** A message and its position. */
-export interface Placed {
+export interface PlacedMessage {
   readonly message: MessageNow;
   readonly at: Point;
 }
@@ -41,7 +45,10 @@ const REMARK_HEIGHT = 24;
  * Returns the position of each message. A token that would cover something
  * moves to the nearest free position, if there is one.
  */
-export function placeMessages(layout: Layout, moment: Moment): Placed[] {
+export function placeMessages(
+  layout: Layout,
+  moment: RingSnapshot,
+): PlacedMessage[] {
   const cuts = new Set(
     moment.links.filter(({ cut }) => cut)
       .map(({ between: [a, b] }) => linkKey(a, b)),
@@ -73,7 +80,7 @@ export function placeMessages(layout: Layout, moment: Moment): Placed[] {
  */
 export function obstaclesOf(
   { spots, rim, notes = [] }: Layout,
-  { nodes, services = [] }: Moment,
+  { nodes, services = [] }: RingSnapshot,
   reach: number,
 ): Box[] {
   const boxes = [...notes];

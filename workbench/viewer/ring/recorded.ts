@@ -13,10 +13,10 @@ import {
   type LinkNow,
   MAX_DETAILED_NODES,
   type MessageNow,
-  type Moment,
   type NodeNow,
+  type RingSnapshot,
 } from "./moment.ts";
-import { linkKey, States } from "./state.ts";
+import { ClusterStates, linkKey } from "./state.ts";
 import { payloadOf, tokenText } from "./token_text.ts";
 import { ValuesNow } from "./values_now.ts";
 
@@ -120,9 +120,9 @@ export class Recorded {
    * Returns a snapshot of the cluster at the given time. If `subject` is given,
    * the snapshot shows only that value.
    */
-  at(time: number, subject?: unknown): Moment {
+  at(time: number, subject?: unknown): RingSnapshot {
     const { run, flight } = this;
-    const state = States.of(run).at(time);
+    const state = ClusterStates.of(run).at(time);
     const values = ValuesNow.of(run);
     const follow = subject === undefined ? -1 : values?.rowOf(subject) ?? -1;
     const flights = run.messages === undefined

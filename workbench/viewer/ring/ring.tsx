@@ -8,7 +8,7 @@
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { between, type Layout, layoutOf, type Point } from "./layout.ts";
-import { type Moment, type Target } from "./moment.ts";
+import { type RingSnapshot, type RingTarget } from "./moment.ts";
 import { targetAt } from "./target_at.ts";
 import { blank, useSize } from "../ui/canvas.ts";
 import { useColors } from "../ui/colors.ts";
@@ -16,7 +16,7 @@ import { drawRing, type RingPicture } from "./draw_ring.ts";
 
 export interface RingProps {
   /** Returns the snapshot to draw. Called for every frame. */
-  readonly now: () => Moment;
+  readonly now: () => RingSnapshot;
   /** Subscribes to changes and returns a function that unsubscribes. */
   readonly watch: (changed: () => void) => () => void;
   /** The description for screen readers. */
@@ -25,12 +25,12 @@ export interface RingProps {
    * Describes what a click does, such as `kill n2`. Returns undefined if the
    * target is not clickable.
    */
-  readonly describeClick?: (target: Target) => string | undefined;
-  readonly act?: (target: Target) => void;
+  readonly describeClick?: (target: RingTarget) => string | undefined;
+  readonly act?: (target: RingTarget) => void;
   /**
    * Opens the context menu, after a right click, a long press or the `m` key.
    */
-  readonly menu?: (target: Target, at: Point) => void;
+  readonly menu?: (target: RingTarget, at: Point) => void;
   /** A node that the user is prompted to click, with the prompt's text. */
   readonly invite?: RingPicture["invite"];
   /**
@@ -72,7 +72,7 @@ export function Ring(props: RingProps) {
       height,
     ],
   );
-  const pointed = useRef<Target>();
+  const pointed = useRef<RingTarget>();
   const paint = useRef(() => {});
   const pressed = useRef<ReturnType<typeof setTimeout>>();
 
@@ -91,7 +91,7 @@ export function Ring(props: RingProps) {
     return watch(() => paint.current());
   }, [now, watch, layout, colors, describeClick, invite, width, height]);
 
-  const point = (target: Target | undefined) => {
+  const point = (target: RingTarget | undefined) => {
     pointed.current = target;
     if (canvas.current) canvas.current.style.cursor = target ? "pointer" : "";
     paint.current();
@@ -100,13 +100,13 @@ export function Ring(props: RingProps) {
     const target = targetAt(layout, now(), { x, y });
     return target && describeClick?.(target) !== undefined ? target : undefined;
   };
-  const openMenu = (target: Target, at: Point) => {
+  const openMenu = (target: RingTarget, at: Point) => {
     clearTimeout(pressed.current);
     menu?.(target, { x: at.x, y: at.y + (container.current?.offsetTop ?? 0) });
   };
 
   /** Renders a button that makes a node or link accessible by keyboard. */
-  const button = (target: Target, at: Point) => {
+  const button = (target: RingTarget, at: Point) => {
     const description = describeClick?.(target);
     return description !== undefined && (
       <button

@@ -44,12 +44,15 @@ const UP: NodeState = { is: "up", incarnation: 1, byHand: false };
  * The states of a cluster over time. The state changes whenever a fault begins
  * or ends.
  */
-export class States {
-  static readonly #cache = new WeakMap<RunDocument, States>();
+export class ClusterStates {
+  static readonly #cache = new WeakMap<RunDocument, ClusterStates>();
 
   /** Returns the cached instance for this run. */
-  static of(run: RunDocument): States {
-    return States.#cache.getOrInsertComputed(run, () => new States(run));
+  static of(run: RunDocument): ClusterStates {
+    return ClusterStates.#cache.getOrInsertComputed(
+      run,
+      () => new ClusterStates(run),
+    );
   }
 
   /** The times at which a fault begins or ends. */

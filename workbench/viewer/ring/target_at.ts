@@ -1,7 +1,7 @@
 /** Finds the item of the ring that is under the pointer. @module */
 import { distanceTo } from "../diagram/messages/lines.ts";
 import { endsOfLink, type Layout, type Point } from "./layout.ts";
-import { type LinkNow, type Moment, type Target } from "./moment.ts";
+import { type LinkNow, type RingSnapshot, type RingTarget } from "./moment.ts";
 import { placeMessages } from "./placement.ts";
 
 /** The maximum distances at which the pointer hits a target, in pixels. */
@@ -10,9 +10,9 @@ const [NEAR_NODE, NEAR_MESSAGE, NEAR_LINK] = [14, 19, 13];
 /** Returns the node, message or link at a point. */
 export function targetAt(
   layout: Layout,
-  moment: Moment,
+  moment: RingSnapshot,
   { x, y }: Point,
-): Target | undefined {
+): RingTarget | undefined {
   const { nodes, links } = moment;
   const distanceFrom = (point: Point | undefined) =>
     point === undefined ? Infinity : Math.hypot(point.x - x, point.y - y);

@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import { type RunDocument } from "@glomers/analysis";
 import { counted } from "@glomers/common";
 import { stateAt, type StateStep } from "@glomers/cluster";
-import { States } from "../ring/state.ts";
+import { ClusterStates } from "../ring/state.ts";
 import { type Cursor, overallKind } from "./steps.ts";
 
 /** The length in characters above which a value is collapsed. */
@@ -22,7 +22,7 @@ export function StateTable({ run, steps, names, cursor, step }: {
     () => run.nodes.map((node) => stateAt(steps, node, count)),
     [run, steps, count],
   );
-  const { nodes } = States.of(run).at(time);
+  const { nodes } = ClusterStates.of(run).at(time);
   const highlightOf = (node: string, name: string) => {
     const changes = step?.node === node ? step.changes : [];
     return overallKind(changes.filter(({ path }) => path[0] === name));

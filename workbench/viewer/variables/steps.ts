@@ -22,7 +22,7 @@ export function overallKind(
 }
 
 /** The changes to search for. An empty field matches any change. */
-export interface ChangeFilter {
+export interface ChangeQuery {
   readonly node: string;
   readonly variable: string;
   readonly kind: string;
@@ -78,7 +78,7 @@ export function cursorOfMessage(run: RunDocument, position: number): Cursor {
 /** Returns the indices of the steps that have a matching change. */
 export function matchingSteps(
   steps: readonly StateStep[],
-  { node, variable, kind }: ChangeFilter,
+  { node, variable, kind }: ChangeQuery,
 ): number[] {
   const matches = (change: VariableChange) =>
     (variable === "" || change.path[0] === variable) &&

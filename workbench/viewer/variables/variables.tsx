@@ -21,7 +21,7 @@ import { moment } from "../ui/scale.ts";
 import { Changes, describeIdle } from "./changes.tsx";
 import { StateTable } from "./state_table.tsx";
 import {
-  type ChangeFilter,
+  type ChangeQuery,
   type Cursor,
   cursorAfter,
   cursorAt,
@@ -49,7 +49,7 @@ export function VariablesPanel(props: Props) {
   );
 }
 
-const ANY_CHANGE: ChangeFilter = { node: "", variable: "", kind: "" };
+const ANY_CHANGE: ChangeQuery = { node: "", variable: "", kind: "" };
 
 function Recording(props: Props) {
   const { run, variables: { steps }, player, actions } = props;
@@ -78,7 +78,7 @@ function Recording(props: Props) {
       {text}
     </button>
   );
-  const choice = (field: keyof ChangeFilter, options: readonly string[]) => (
+  const choice = (field: keyof ChangeQuery, options: readonly string[]) => (
     <select
       aria-label={`Filter changes by ${field}`}
       value={filter[field]}

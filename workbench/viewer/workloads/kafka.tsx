@@ -8,7 +8,11 @@ import { clientName } from "./requests.ts";
 import { useMemo, useState } from "preact/hooks";
 import { counted } from "@glomers/common";
 import { ticks } from "../ui/ticks.ts";
-import { brokenAxis, positionOn, type Segment } from "./parts/broken_axis.ts";
+import {
+  type AxisSegment,
+  brokenAxis,
+  positionOn,
+} from "./parts/broken_axis.ts";
 import { type KeyLog, type LogRow, logsOf } from "./kafka.ts";
 import { moment } from "../ui/scale.ts";
 import { type Operation, type RunDocument } from "@glomers/analysis";
@@ -138,7 +142,7 @@ function Legend() {
 function axisOf(
   rows: readonly LogRow[],
   { operations }: RunDocument,
-): Segment[] {
+): AxisSegment[] {
   const times = rows.flatMap(({ sent, polls, commits }) => {
     const send = sent === undefined ? undefined : operations[sent];
     const reads = [...polls.slice(0, 1), ...commits];
@@ -152,7 +156,7 @@ const percent = (fraction: number): string => `${100 * fraction}%`;
 /** The number of labels that fit on the whole axis. */
 const LABELS = 4;
 
-function Axis({ axis }: { readonly axis: readonly Segment[] }) {
+function Axis({ axis }: { readonly axis: readonly AxisSegment[] }) {
   const labeled = axis.flatMap(({ start, end, left, right }) => {
     const round = ticks(start, end, LABELS * (right - left));
     return round.length > 0 ? round : [(start + end) / 2];
@@ -174,7 +178,7 @@ function Axis({ axis }: { readonly axis: readonly Segment[] }) {
 }
 
 /** Marks the places where the axis skips an idle period. */
-function Breaks({ axis }: { readonly axis: readonly Segment[] }) {
+function Breaks({ axis }: { readonly axis: readonly AxisSegment[] }) {
   return (
     <>
       {axis.slice(1).map(({ left }, i) => (
@@ -196,7 +200,7 @@ function Row({ row, axis, run, actions, hasWrong }: {
   readonly row: LogRow;
   /** Whether the log has any problems, and therefore a column for them. */
   readonly hasWrong: boolean;
-  readonly axis: readonly Segment[];
+  readonly axis: readonly AxisSegment[];
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {
@@ -269,7 +273,7 @@ function Row({ row, axis, run, actions, hasWrong }: {
 
 function Strip({ row, axis, run, actions }: {
   readonly row: LogRow;
-  readonly axis: readonly Segment[];
+  readonly axis: readonly AxisSegment[];
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {

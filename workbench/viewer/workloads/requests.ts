@@ -67,7 +67,7 @@ export function requestsOf(run: RunDocument, finding: number): number[] {
 }
 
 /** A request's place in the grid. */
-export interface Placed {
+export interface PlacedRequest {
   /** The index of the operation in `run.operations`. */
   readonly operation: number;
   /** The first and last columns that the request spans, counted from 0. */
@@ -82,7 +82,7 @@ export interface Placed {
 export function inColumns(
   { operations }: RunDocument,
   positions: readonly number[],
-): Placed[] {
+): PlacedRequest[] {
   const spans = positions.map((operation) => {
     const { index, completed = Infinity } = operations[operation];
     return { operation, start: index, end: completed };

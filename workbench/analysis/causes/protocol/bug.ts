@@ -15,7 +15,7 @@ import { who } from "@glomers/checkers/history";
 import { errorTitle } from "@glomers/checkers/run";
 import { truncate } from "@glomers/common";
 import { isClient } from "../../run/recording.ts";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";
 import { type FailedRequest } from "./failures.ts";
 
@@ -33,7 +33,7 @@ export interface Bug {
   /** The client requests that failed because of the bug. */
   readonly failures: readonly FailedRequest[];
   /** The messages that were not handled because of the bug. */
-  readonly unhandled?: readonly Message[];
+  readonly unhandled?: readonly JournalMessage[];
   /** Whether the bug is worth reporting even if it explains no finding. */
   readonly isNoteworthy: boolean;
 }
@@ -48,7 +48,7 @@ export function summarize({ draft }: Bug): string {
 }
 
 /** Returns the type of a message, formatted as code. */
-export const typeOf = ({ type }: Message): string => `\`${type}\``;
+export const typeOf = ({ type }: JournalMessage): string => `\`${type}\``;
 
 /**
  * Returns a display name for a sender or recipient, hiding the internal IDs of
@@ -59,7 +59,7 @@ export const nameOf = (id: string): string => isClient(id) ? "its client" : id;
 /**
  * Describes a reply by its type or, if it is an error, by its code and text.
  */
-export function describeReply(reply: Message): string {
+export function describeReply(reply: JournalMessage): string {
   const { code, text } = reply.body;
   if (reply.type !== "error" || !reply.isReadable) return typeOf(reply);
   const title = errorTitle(typeof code === "number" ? code : NaN);
@@ -69,14 +69,14 @@ export function describeReply(reply: Message): string {
 }
 
 /** Returns the fact that a request has no reply. */
-export const noReplyFact = ({ id, to }: Message): Fact => ({
+export const noReplyFact = ({ id, to }: JournalMessage): Fact => ({
   kind: "never-sent",
   from: [to],
   replyTo: id,
 });
 
 /** Returns the step in which a message is delivered. */
-export const receiptStep = (message: Message): Step =>
+export const receiptStep = (message: JournalMessage): Step =>
   deliveredStep(
     message,
     say`${message.to} received ${typeOf(message)} from ${
@@ -85,7 +85,7 @@ export const receiptStep = (message: Message): Step =>
   );
 
 /** Returns the step in which a message is sent. */
-export const sendingStep = (message: Message): Step =>
+export const sendingStep = (message: JournalMessage): Step =>
   sentStep(
     message,
     say`${message.from} sent ${typeOf(message)} to ${nameOf(message.to)}.`,

@@ -5,7 +5,7 @@
  */
 import { type Finding, inHistoryOrder, say } from "@glomers/checkers/findings";
 import { type Operation } from "../../run/document.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { deliveredFact, operationsOf, sentFact } from "../steps.ts";
 import { receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { reactionsTo } from "./reactions.ts";
@@ -79,7 +79,7 @@ export function explainByEarlyReply(
 function requestsOf(
   { run, journal }: Traffic,
   { client, start, end }: Operation,
-): Message[] {
+): JournalMessage[] {
   return (run.clients[client]?.ids ?? [])
     .flatMap((id) => sentDuring(journal.sentBy(id), start, end));
 }
@@ -87,8 +87,8 @@ function requestsOf(
 /** Checks that no other delivery at the same instant can have led to a call. */
 function isOnlyTrigger(
   traffic: Traffic,
-  request: Message,
-  call: Message,
+  request: JournalMessage,
+  call: JournalMessage,
 ): boolean {
   return traffic.lastDelivery(call.from, call.sent, request.id)?.ended !==
     call.sent;

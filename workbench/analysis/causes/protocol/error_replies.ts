@@ -7,7 +7,7 @@
 import { inHistoryOrder, say } from "@glomers/checkers/findings";
 import { times } from "@glomers/common";
 import { ErrorCode } from "@glomers/maelstrom/basics";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import {
   type Bug,
@@ -23,8 +23,8 @@ import { type Traffic } from "./traffic.ts";
 
 /** A request and the error with which its recipient answered. */
 export interface Rejection {
-  readonly request: Message;
-  readonly reply: Message;
+  readonly request: JournalMessage;
+  readonly reply: JournalMessage;
 }
 
 /** The error codes that indicate a bug. */

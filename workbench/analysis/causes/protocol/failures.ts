@@ -8,7 +8,7 @@ import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Fault, type Operation, ROUNDING } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { droppedBy } from "../drops.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { reactionsTo } from "./reactions.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
@@ -17,31 +17,35 @@ import { contentOf, isRequest, type Traffic } from "./traffic.ts";
  */
 export type Root =
   /** The network dropped a request or a reply. */
-  | { readonly kind: "dropped"; readonly message: Message }
+  | { readonly kind: "dropped"; readonly message: JournalMessage }
   /** The recipient of a message was killed or paused. */
-  | { readonly kind: "down"; readonly message: Message; readonly fault: Fault }
+  | {
+    readonly kind: "down";
+    readonly message: JournalMessage;
+    readonly fault: Fault;
+  }
   /**
    * The recipient of a request answered with an error that it generated rather
    * than forwarded.
    */
   | {
     readonly kind: "error";
-    readonly message: Message;
-    readonly reply: Message;
+    readonly message: JournalMessage;
+    readonly reply: JournalMessage;
   }
   /** The recipient of a request had not answered by the deadline. */
   | {
     readonly kind: "silent";
-    readonly message: Message;
+    readonly message: JournalMessage;
     /** The last reply that the recipient got while it handled the request. */
-    readonly lastReply?: Message;
+    readonly lastReply?: JournalMessage;
   }
   /** The journal does not show a reason. */
-  | { readonly kind: "unknown"; readonly message: Message };
+  | { readonly kind: "unknown"; readonly message: JournalMessage };
 
 /** A client's request that did not succeed. */
 export interface FailedRequest<R extends Root = Root> {
-  readonly request: Message;
+  readonly request: JournalMessage;
   /**
    * The client operation that the request belongs to. It is undefined for setup
    * requests such as `init`.
@@ -129,7 +133,7 @@ export function traceFailures(traffic: Traffic): FailedRequest[] {
 /** Finds the reason why a request had no successful reply by a deadline. */
 export function rootOf(
   traffic: Traffic,
-  request: Message,
+  request: JournalMessage,
   deadline: number,
   depth: number = 0,
 ): Root {
@@ -160,7 +164,7 @@ export function rootOf(
 /** Finds the reason why a message had not been delivered by a deadline. */
 function undelivered(
   traffic: Traffic,
-  message: Message,
+  message: JournalMessage,
   deadline: number,
 ): Root | undefined {
   const isInTime = message.ended <= deadline + ROUNDING;
@@ -176,7 +180,7 @@ function undelivered(
 /** Finds a kill or pause of a message's recipient in an interval. */
 function downDuring(
   { run }: Traffic,
-  message: Message,
+  message: JournalMessage,
   from: number,
   to: number,
 ): Root | undefined {
@@ -193,8 +197,8 @@ function downDuring(
  */
 function rootOfError(
   traffic: Traffic,
-  request: Message,
-  reply: Message,
+  request: JournalMessage,
+  reply: JournalMessage,
   depth: number,
 ): Root {
   const own: Root = { kind: "error", message: request, reply };
@@ -217,7 +221,7 @@ function rootOfError(
 /**
  * Checks whether an error reply repeats the code or the text of an earlier one.
  */
-function isPassedOn(earlier: Message, reply: Message): boolean {
+function isPassedOn(earlier: JournalMessage, reply: JournalMessage): boolean {
   if (earlier.type !== "error" || !earlier.isReadable) return false;
   const { code, text } = earlier.body;
   return code === reply.body.code ||
@@ -231,7 +235,7 @@ function isPassedOn(earlier: Message, reply: Message): boolean {
  */
 function preferredRoot(
   traffic: Traffic,
-  pending: readonly Message[],
+  pending: readonly JournalMessage[],
   deadline: number,
   depth: number,
 ): Root | undefined {
@@ -244,18 +248,18 @@ function preferredRoot(
 /** The requests that a node sent while it handled a request. */
 interface Work {
   /** The requests that had no reply by the deadline, not even after a retry. */
-  readonly pending: readonly Message[];
+  readonly pending: readonly JournalMessage[];
   /** The replies to the other requests. */
-  readonly replies: readonly Message[];
+  readonly replies: readonly JournalMessage[];
 }
 
 function requestsFor(
   traffic: Traffic,
-  request: Message,
+  request: JournalMessage,
   deadline: number,
 ): Work {
-  const pending: Message[] = [];
-  const replies: Message[] = [];
+  const pending: JournalMessage[] = [];
+  const replies: JournalMessage[] = [];
   const queue = [...reactionsTo(traffic, request)];
   for (const child of queue.values().take(MAX_REQUESTS)) {
     if (child.sent > deadline) continue;
@@ -272,10 +276,10 @@ function requestsFor(
 /** Returns the first reply to a request or its retries that arrived in time. */
 function deliveredReply(
   traffic: Traffic,
-  request: Message,
+  request: JournalMessage,
   deadline: number,
-): Message | undefined {
-  const arrived = (attempt: Message): Message | undefined => {
+): JournalMessage | undefined {
+  const arrived = (attempt: JournalMessage): JournalMessage | undefined => {
     const reply = traffic.replyTo(attempt);
     return reply?.isDelivered && reply.ended <= deadline ? reply : undefined;
   };

@@ -4,7 +4,7 @@
  * @module
  */
 import { inHistoryOrder, list, say } from "@glomers/checkers/findings";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { distinctNodes, formatNodes } from "../node_lists.ts";
 import { deliveredFact } from "../steps.ts";
 import { type Bug, failureSteps, receiptStep, typeOf } from "./bug.ts";
@@ -57,7 +57,10 @@ export function findForwardingLoops(
 }
 
 /** Returns the calls to peers between the delivery of a request and its reply. */
-function promptCalls(traffic: Traffic, request: Message): Message[] {
+function promptCalls(
+  traffic: Traffic,
+  request: JournalMessage,
+): JournalMessage[] {
   const { to, id, ended } = request;
   const replyId = traffic.replyTo(request)?.id ?? Infinity;
   return sentDuring(
@@ -76,10 +79,10 @@ function promptCalls(traffic: Traffic, request: Message): Message[] {
  */
 function loopAfter(
   traffic: Traffic,
-  request: Message,
-  path: readonly Message[] = [],
-  visited: Set<Message> = new Set(),
-): readonly Message[] | undefined {
+  request: JournalMessage,
+  path: readonly JournalMessage[] = [],
+  visited: Set<JournalMessage> = new Set(),
+): readonly JournalMessage[] | undefined {
   if (visited.has(request)) return undefined;
   visited.add(request);
   return promptCalls(traffic, request).values()

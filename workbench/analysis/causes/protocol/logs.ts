@@ -8,7 +8,7 @@ import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
 import { times } from "@glomers/common";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { ROUNDING } from "../../run/document.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { deliveredFact, sentFact } from "../steps.ts";
 import {
   type Bug,
@@ -164,7 +164,7 @@ function refusalBug(
   const { delivered } = traffic.answersTo(messageType);
   const example = delivered.find(({ to }) => to === occurrences.at(0)?.node);
   if (example === undefined) return undefined;
-  const isRefused = ({ type }: Message): boolean => type === messageType;
+  const isRefused = ({ type }: JournalMessage): boolean => type === messageType;
   const isUnhandled = kind === "no-handler";
   return {
     draft: {

@@ -6,7 +6,7 @@
 import { type Finding } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 
 /**
  * The workloads in which every value is unique and can therefore be traced
@@ -28,8 +28,10 @@ export const lostValueOf = (
  * Checks whether a value occurs in a message, ignoring `msg_id` and
  * `in_reply_to`.
  */
-export const carries = (message: Message, value: string | number): boolean =>
-  contains(message.payload, value);
+export const carries = (
+  message: JournalMessage,
+  value: string | number,
+): boolean => contains(message.payload, value);
 
 function contains(data: unknown, value: string | number): boolean {
   return typeof data === "object" && data !== null

@@ -6,7 +6,7 @@
  */
 import { say, type Sentence } from "@glomers/checkers/findings";
 import { isClient } from "../../run/recording.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { type Traffic } from "./traffic.ts";
@@ -19,7 +19,7 @@ import { type Traffic } from "./traffic.ts";
  */
 export function misaddressed(
   traffic: Traffic,
-  request: Message,
+  request: JournalMessage,
   deadline: number,
 ): Bug | undefined {
   const { journal } = traffic;
@@ -28,14 +28,18 @@ export function misaddressed(
   if (journal.between(from, to).some(({ isReadable }) => !isReadable)) {
     return undefined;
   }
-  const candidates = (messages: readonly Message[]): Message[] =>
+  const candidates = (messages: readonly JournalMessage[]): JournalMessage[] =>
     sentDuring(messages, ended, deadline).filter((message) =>
       message.id > request.id && message.type === `${type}_ok` &&
       message.isReadable && journal.requestOf(message) === undefined
     );
-  const hasItsId = (reply: Message): boolean =>
+  const hasItsId = (reply: JournalMessage): boolean =>
     reply.body.in_reply_to === body.msg_id;
-  const slip = (called: string, reply: Message, problem: Sentence): Bug => ({
+  const slip = (
+    called: string,
+    reply: JournalMessage,
+    problem: Sentence,
+  ): Bug => ({
     draft: {
       type: "misaddressed-reply",
       called,

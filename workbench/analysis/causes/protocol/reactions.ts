@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { isRequest, type Traffic } from "./traffic.ts";
 
 /** The requests that each delivered message triggered. */
-type Reactions = ReadonlyMap<Message, readonly Message[]>;
+type Reactions = ReadonlyMap<JournalMessage, readonly JournalMessage[]>;
 
 const cache = new WeakMap<Traffic, Reactions>();
 
@@ -20,13 +20,13 @@ const cache = new WeakMap<Traffic, Reactions>();
  */
 export function reactionsTo(
   traffic: Traffic,
-  message: Message,
-): readonly Message[] {
+  message: JournalMessage,
+): readonly JournalMessage[] {
   return cache.getOrInsertComputed(traffic, linkReactions).get(message) ?? [];
 }
 
 function linkReactions(traffic: Traffic): Reactions {
-  const reactions = new Map<Message, Message[]>();
+  const reactions = new Map<JournalMessage, JournalMessage[]>();
   for (const request of traffic.journal.messages) {
     const { from, sent, id } = request;
     if (!traffic.isNode(from) || !isRequest(request)) continue;

@@ -5,7 +5,7 @@
  */
 import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
 import { times } from "@glomers/common";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { deliveredFact, deliveredStep } from "../steps.ts";
 import {
   type Bug,
@@ -62,13 +62,13 @@ function isNeglected(traffic: Traffic, failure: FailureAt<"silent">): boolean {
       traffic.isDisturbed(request, deadlineOf(failure)));
 }
 
-const lastReplyStep = (reply: Message): Step =>
+const lastReplyStep = (reply: JournalMessage): Step =>
   deliveredStep(
     reply,
     say`${reply.to} received ${describeReply(reply)} from ${reply.from}.`,
   );
 
-function noReply(traffic: Traffic, request: Message): Bug {
+function noReply(traffic: Traffic, request: JournalMessage): Bug {
   const { delivered, isEverAnswered } = traffic.answersTo(request.type);
   const unanswered = isEverAnswered
     ? delivered.filter((message) => traffic.journal.isUnanswered(message))

@@ -6,11 +6,11 @@
  */
 import { countLeading } from "@glomers/common";
 import { type RunDocument } from "../../run/document.ts";
-import { JournalView, type Message } from "../journal_view.ts";
+import { type JournalMessage, JournalView } from "../journal_view.ts";
 
 /** How the delivered requests of one type were answered. */
 export interface Answers {
-  readonly delivered: readonly Message[];
+  readonly delivered: readonly JournalMessage[];
   readonly isEverAnswered: boolean;
 }
 
@@ -18,18 +18,18 @@ export interface Answers {
  * Returns the body's JSON without its `msg_id`, so that a request and its
  * retries produce the same text.
  */
-export const contentOf = ({ text }: Message): string =>
+export const contentOf = ({ text }: JournalMessage): string =>
   text.replace(/"msg_id":\d+,?/, "");
 
 /** Checks whether a message asks for a reply. */
-export const isRequest = (message: Message): boolean =>
+export const isRequest = (message: JournalMessage): boolean =>
   !message.isReply && (message.body.msg_id ?? undefined) !== undefined;
 
 /** The messages of a run, indexed by recipient and by type. */
 export class Traffic {
   readonly journal: JournalView;
   readonly #nodes: ReadonlySet<string>;
-  readonly #deliveries = new Map<string, readonly Message[]>();
+  readonly #deliveries = new Map<string, readonly JournalMessage[]>();
   readonly #answers = new Map<string, Answers>();
 
   constructor(readonly run: RunDocument) {
@@ -42,7 +42,7 @@ export class Traffic {
   }
 
   /** Returns the messages that a node received, in the order of delivery. */
-  deliveriesTo(node: string): readonly Message[] {
+  deliveriesTo(node: string): readonly JournalMessage[] {
     return this.#deliveries.getOrInsertComputed(
       node,
       () =>
@@ -60,7 +60,7 @@ export class Traffic {
     node: string,
     time: number,
     beforeId: number = Infinity,
-  ): Message | undefined {
+  ): JournalMessage | undefined {
     const deliveries = this.deliveriesTo(node);
     const count = countLeading(deliveries.length, (i) => {
       const { ended, id } = deliveries[i];
@@ -70,7 +70,7 @@ export class Traffic {
   }
 
   /** Returns the first reply that was sent to a request. */
-  replyTo(request: Message): Message | undefined {
+  replyTo(request: JournalMessage): JournalMessage | undefined {
     return this.journal.repliesTo(request)[0];
   }
 
@@ -80,7 +80,7 @@ export class Traffic {
    * node may then be unable to answer, for example because the cluster has no
    * leader.
    */
-  isDisturbed({ to, ended }: Message, deadline: number): boolean {
+  isDisturbed({ to, ended }: JournalMessage, deadline: number): boolean {
     const isCooperating = this.journal.sentBy(to)
       .some((message) => this.isNode(message.to));
     return isCooperating &&

@@ -5,7 +5,7 @@
  */
 import { inHistoryOrder, list, say } from "@glomers/checkers/findings";
 import { ROUNDING } from "../../run/document.ts";
-import { type Message, sentDuring } from "../journal_view.ts";
+import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { distinctNodes, formatNodes } from "../node_lists.ts";
 import { deliveredFact } from "../steps.ts";
 import { type Bug, failureSteps, receiptStep, typeOf } from "./bug.ts";
@@ -16,10 +16,10 @@ import { isRequest, type Traffic } from "./traffic.ts";
 /** The shortest wait that counts, in ms. The calls of correct nodes cross too. */
 const MIN_WAIT = 100;
 
-const mayBeReply = ({ isReply, isReadable }: Message): boolean =>
+const mayBeReply = ({ isReply, isReadable }: JournalMessage): boolean =>
   isReply || !isReadable;
 
-const answeredAt = (traffic: Traffic, request: Message): number =>
+const answeredAt = (traffic: Traffic, request: JournalMessage): number =>
   traffic.replyTo(request)?.sent ?? Infinity;
 
 /** Returns one bug for all failures at nodes that were in or behind a cycle. */
@@ -83,7 +83,7 @@ export function findWaitCycles(
  * Returns the calls between nodes that had no prompt reaction. A node that
  * answers later requests, but never the call, has ignored it instead.
  */
-function heldCalls(traffic: Traffic): Message[] {
+function heldCalls(traffic: Traffic): JournalMessage[] {
   return traffic.run.nodes.flatMap((node) => {
     const lastReply = traffic.journal.sentBy(node).findLast(mayBeReply);
     return traffic.deliveriesTo(node).filter((call) => {
@@ -99,7 +99,11 @@ function heldCalls(traffic: Traffic): Message[] {
 }
 
 /** Checks that a call is open, and that neither faults nor load explain it. */
-function isStuck(traffic: Traffic, call: Message, time: number): boolean {
+function isStuck(
+  traffic: Traffic,
+  call: JournalMessage,
+  time: number,
+): boolean {
   const since = time - MIN_WAIT;
   return call.ended <= since && answeredAt(traffic, call) >= time &&
     !traffic.isDisturbed(call, time) &&
@@ -111,10 +115,10 @@ function isStuck(traffic: Traffic, call: Message, time: number): boolean {
 /** Returns a cycle of calls that a depth-first search from a node reaches. */
 function cycleFrom(
   node: string,
-  callsOf: (node: string) => readonly Message[],
-  path: readonly Message[] = [],
+  callsOf: (node: string) => readonly JournalMessage[],
+  path: readonly JournalMessage[] = [],
   visited: Set<string> = new Set(),
-): readonly Message[] | undefined {
+): readonly JournalMessage[] | undefined {
   const start = path.findIndex(({ from }) => from === node);
   if (start >= 0) return path.slice(start);
   if (visited.has(node)) return undefined;

@@ -14,7 +14,7 @@ import {
 } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { ANY_KEY, PathIndex } from "../../values/json_paths.ts";
-import { JournalView, type Message } from "../journal_view.ts";
+import { type JournalMessage, JournalView } from "../journal_view.ts";
 
 /** A value as text, so that `5`, `"5"` and the object key `5` are equal. */
 type ValueText = string;
@@ -57,11 +57,11 @@ export class Carriers {
    */
   readonly forwards: boolean;
   readonly #journal: JournalView;
-  readonly #carried = new Map<Message, readonly ValueText[]>();
+  readonly #carried = new Map<JournalMessage, readonly ValueText[]>();
   /** The results of `#valuesIn`, which depend on `#otherFields`. */
-  readonly #scanned = new Map<Message, readonly ValueText[]>();
+  readonly #scanned = new Map<JournalMessage, readonly ValueText[]>();
   readonly #paths = new PathIndex();
-  readonly #messages: readonly Message[];
+  readonly #messages: readonly JournalMessage[];
   /** The fields that hold something other than values. */
   readonly #otherFields = new Set<string>();
 
@@ -117,7 +117,7 @@ export class Carriers {
   }
 
   /** Returns the messages that carried a value, apart from acknowledgments. */
-  carrying(value: string | number): Message[] {
+  carrying(value: string | number): JournalMessage[] {
     if (!this.#journal.isComplete) return [];
     const text = `${value}`;
     return this.#messages.filter((message) =>
@@ -130,7 +130,7 @@ export class Carriers {
    * Returns the distinct values in a message, excluding values that it only
    * acknowledges.
    */
-  valuesOf(message: Message): readonly ValueText[] {
+  valuesOf(message: JournalMessage): readonly ValueText[] {
     return this.#carried.getOrInsertComputed(message, () => {
       if (message.type === "error") return [];
       const request = this.#journal.requestOf(message);
@@ -146,12 +146,12 @@ export class Carriers {
   }
 
   /** Returns whether a reply only repeats a value from its request. */
-  #isEcho(message: Message, value: ValueText): boolean {
+  #isEcho(message: JournalMessage, value: ValueText): boolean {
     const request = this.#journal.requestOf(message);
     return request !== undefined && this.#valuesIn(request).includes(value);
   }
 
-  #valuesIn(message: Message): readonly ValueText[] {
+  #valuesIn(message: JournalMessage): readonly ValueText[] {
     return this.#scanned.getOrInsertComputed(message, () => {
       const values: ValueText[] = [];
       this.#scan(message, (value, field) => {
@@ -163,7 +163,7 @@ export class Carriers {
 
   /** Visits the scalars of a body. A truncated body proves nothing. */
   #scan(
-    { type, text, isReadable }: Message,
+    { type, text, isReadable }: JournalMessage,
     visit: (value: ValueText, field: string) => void,
   ): void {
     if (!isReadable) return;

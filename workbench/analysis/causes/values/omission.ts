@@ -4,7 +4,7 @@
  * @module
  */
 import { say, type Step, token } from "@glomers/checkers/findings";
-import { JournalView, type Message } from "../journal_view.ts";
+import { type JournalMessage, JournalView } from "../journal_view.ts";
 import { killAt } from "../kills.ts";
 import { deliveredStep, sentStep } from "../steps.ts";
 import { Carriers } from "./carriers.ts";
@@ -13,12 +13,12 @@ import { gapsOf, type Trace } from "./trace.ts";
 /** A node that received a value, and sent only other values to a peer. */
 export interface Omission {
   /** The first message that brought the value to the node. */
-  readonly receipt: Message;
+  readonly receipt: JournalMessage;
   /**
    * The first message with other values that the node sent to the peer after
    * the receipt or, if there is none, the last one before it.
    */
-  readonly other: Message;
+  readonly other: JournalMessage;
 }
 
 /** Returns the earliest omission toward a node that was never sent the value. */

@@ -4,14 +4,17 @@
  * @module
  */
 import { type RunDocument } from "../../run/document.ts";
-import { JournalView, type Message } from "../journal_view.ts";
+import { type JournalMessage, JournalView } from "../journal_view.ts";
 import { contentOf } from "../protocol/traffic.ts";
 import { type GapOf } from "./trace.ts";
 
 const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 
 /** Checks whether any node repeated a dropped message of the same type. */
-export function resendsOthers(run: RunDocument, { type }: Message): boolean {
+export function resendsOthers(
+  run: RunDocument,
+  { type }: JournalMessage,
+): boolean {
   const attempts = Map.groupBy(
     JournalView.of(run).serverMessages().filter((other) => other.type === type),
     (other) => `${other.from} ${other.to} ${contentOf(other)}`,

@@ -14,7 +14,7 @@ import {
   type Operation,
   type RunDocument,
 } from "../../run/document.ts";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { wasKilled } from "../kills.ts";
 import { distinctNodes, formatNodes } from "../node_lists.ts";
 import {
@@ -134,9 +134,9 @@ function stepsOfKind(trace: Trace, kind: Gap["kind"]): Step[] {
  * each group. Returns at most `MAX_ALIKE` groups.
  */
 function simultaneous(
-  messages: readonly Message[],
-  keyOf: (message: Message) => string,
-): Message[][] {
+  messages: readonly JournalMessage[],
+  keyOf: (message: JournalMessage) => string,
+): JournalMessage[][] {
   const groups = Map.groupBy(
     messages,
     (message) => `${message.from} ${message.type} ${keyOf(message)}`,
@@ -144,14 +144,14 @@ function simultaneous(
   return groups.values().take(MAX_ALIKE).toArray();
 }
 
-const recipientsOf = (messages: readonly Message[]): string =>
+const recipientsOf = (messages: readonly JournalMessage[]): string =>
   formatNodes(distinctNodes(messages.map(({ to }) => to)));
 
 /**
  * Returns a single step for messages of one type that a node sent at the same
  * time.
  */
-function sendStep(messages: readonly Message[]): Step {
+function sendStep(messages: readonly JournalMessage[]): Step {
   const [first, ...others] = messages;
   return sentStep(
     first,
@@ -163,7 +163,7 @@ function sendStep(messages: readonly Message[]): Step {
 }
 
 /** Returns the steps for the first delivery to each recipient. */
-function deliverySteps(messages: readonly Message[]): Step[] {
+function deliverySteps(messages: readonly JournalMessage[]): Step[] {
   const firsts = Map.groupBy(messages, ({ to }) => to).values()
     .map(([first]) => first).toArray();
   return simultaneous(firsts, ({ ended }) => `${ended}`).map((group) => {
@@ -231,7 +231,10 @@ function retrySteps(trace: Trace): Step[] {
 }
 
 /** Returns the partition that dropped a message. */
-function partitionOf(run: RunDocument, message: Message): Fault | undefined {
+function partitionOf(
+  run: RunDocument,
+  message: JournalMessage,
+): Fault | undefined {
   const { from, to, ended, fate } = message;
   if (fate !== "cut off") return undefined;
   return run.faults.find(({ start, end = Infinity, unheard }) =>

@@ -9,7 +9,7 @@ import {
   type Operation,
   type RunDocument,
 } from "../../run/document.ts";
-import { type Message } from "../journal_view.ts";
+import { type JournalMessage } from "../journal_view.ts";
 import { killAt, killsOf } from "../kills.ts";
 import { deliveredFact, outcomeFact, readFact, sentFact } from "../steps.ts";
 import { Carriers, isRead, type Read } from "./carriers.ts";
@@ -25,7 +25,7 @@ export interface Trace {
   /** The first read that returned the value. */
   readonly firstSeen?: Read;
   /** The messages between servers that carried the value. */
-  readonly messages: readonly Message[];
+  readonly messages: readonly JournalMessage[];
   /** The nodes whose last read lacks the value. */
   readonly gaps: readonly Gap[];
 }
@@ -47,17 +47,17 @@ type Reason =
   /**
    * The node received the value, from a client or in `message`, but ignored it.
    */
-  | { readonly kind: "ignored"; readonly message?: Message }
+  | { readonly kind: "ignored"; readonly message?: JournalMessage }
   /**
    * Every message that carried the value was dropped or arrived while the node
    * was down.
    */
-  | { readonly kind: "dropped"; readonly messages: readonly Message[] }
+  | { readonly kind: "dropped"; readonly messages: readonly JournalMessage[] }
   /**
    * A message carrying the value had not yet arrived when the node's last read
    * began.
    */
-  | { readonly kind: "late"; readonly message: Message }
+  | { readonly kind: "late"; readonly message: JournalMessage }
   /** No message to the node is known to have carried the value. */
   | { readonly kind: "unsent" }
   | { readonly kind: "unknown" };
@@ -131,7 +131,7 @@ function reasonOf(trace: Trace, reads: readonly Read[], last: Read): Reason {
     return { kind: "unknown" };
   }
   const inbound = messages.filter(({ to }) => to === node);
-  const isHeard = ({ isDelivered, ended }: Message): boolean =>
+  const isHeard = ({ isDelivered, ended }: JournalMessage): boolean =>
     isDelivered && killAt(run, node, ended) === undefined;
   const received = inbound.filter((message) =>
     isHeard(message) && message.ended < last.start
@@ -184,7 +184,7 @@ function lastPossession(
   { run, value, origin, source, messages }: Trace,
   node: string,
   seen: Read | undefined,
-  received: readonly Message[],
+  received: readonly JournalMessage[],
 ): Possession | undefined {
   if (seen !== undefined) {
     return { at: seen.start, proof: readFact("observed", seen, value) };

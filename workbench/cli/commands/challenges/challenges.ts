@@ -33,14 +33,14 @@ import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";
 import { parseTestOptions } from "../test.ts";
 import { suggestMoreRuns } from "./more_runs.ts";
-import { challengeSyntax, parse, type Request } from "./options.ts";
-import { Progress } from "./progress.ts";
+import { type ChallengeRequest, challengeSyntax, parse } from "./options.ts";
+import { ChallengeProgress } from "./progress.ts";
 import {
   type ChallengeResult,
   faults,
+  type FinishedRun,
   formatTargets,
   gradeChallenge,
-  type Line,
   table,
 } from "./table.ts";
 
@@ -92,13 +92,13 @@ function listChallenges(): string {
  * at a time. Challenges also run one at a time on Maelstrom itself, because
  * Maelstrom writes all results to the same place.
  */
-const concurrencyOf = ({ pace, maelstrom }: Request) =>
+const concurrencyOf = ({ pace, maelstrom }: ChallengeRequest) =>
   pace === "full" || maelstrom ? 1 : 2;
 
 /** Runs one challenge, on the workbench or on Maelstrom. */
 async function run(
   challenge: Challenge,
-  { pace, bin, maelstrom, asMaelstrom, nodeArguments }: Request,
+  { pace, bin, maelstrom, asMaelstrom, nodeArguments }: ChallengeRequest,
   signal: AbortSignal,
 ): Promise<ChallengeResult> {
   const path = bin ?? givenProgram(join(INSTALLATION, challenge.script));
@@ -152,7 +152,7 @@ async function run(
  * nothing to report.
  */
 export function explain(
-  line: Line,
+  line: FinishedRun,
   verbose: boolean,
   report?: string,
 ): string {
@@ -179,13 +179,16 @@ export function explain(
 }
 
 /** Runs the challenges, concurrently where possible. */
-async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
-  const progress = new Progress(
+async function runAll(
+  request: ChallengeRequest,
+  signal: AbortSignal,
+): Promise<FinishedRun[]> {
+  const progress = new ChallengeProgress(
     request.pace,
     request.challenges,
     request.output,
   );
-  const lines = new Map<Challenge, Line>();
+  const lines = new Map<Challenge, FinishedRun>();
   const worker = async (queue: Challenge[]) => {
     for (
       let challenge = queue.shift();
@@ -215,8 +218,8 @@ async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
 
 /** Suggests what to try after a challenge. */
 function suggestNextStep(
-  { bin, pace, nodeArguments }: Request,
-  { challenge, passed }: Line,
+  { bin, pace, nodeArguments }: ChallengeRequest,
+  { challenge, passed }: FinishedRun,
 ): string | undefined {
   if (bin !== undefined) {
     return suggestMoreRuns({ bin, pace, nodeArguments }, challenge, passed);
@@ -234,7 +237,7 @@ function suggestNextStep(
 }
 
 /** Describes what will run, and how long it will take. */
-function announce(request: Request): string {
+function announce(request: ChallengeRequest): string {
   const { pace, maelstrom, isBeyond, challenges: { length } } = request;
   const seconds = (challenges: readonly Challenge[]) =>
     challenges.reduce(
@@ -257,7 +260,7 @@ function announce(request: Request): string {
 }
 
 /** Returns the object that `--json` prints for one challenge. */
-function summaryOf(line: Line) {
+function summaryOf(line: FinishedRun) {
   const { challenge, passed, findings = [], comparisons: _, ...rest } = line;
   return {
     challenge: label(challenge),

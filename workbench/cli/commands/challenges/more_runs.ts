@@ -11,7 +11,7 @@ import { isCompiled, isPythonScript } from "@glomers/cluster/system";
 import { calledAs } from "@glomers/flags/command";
 import {
   type Challenge,
-  type Pace,
+  type ChallengeDuration,
   runArguments,
   searchArguments,
 } from "@glomers/cluster/workloads";
@@ -72,7 +72,7 @@ function programFlags(bin: string, canTrace: boolean): string[] | undefined {
 export function suggestMoreRuns(
   { bin, pace, nodeArguments }: {
     readonly bin: string;
-    readonly pace: Pace;
+    readonly pace: ChallengeDuration;
     readonly nodeArguments: readonly string[];
   },
   challenge: Challenge,

@@ -17,8 +17,8 @@ import { workloadFlagNamed } from "@glomers/cluster/options";
 import {
   beyond,
   type Challenge,
+  type ChallengeDuration,
   challenges,
-  type Pace,
   select,
 } from "@glomers/cluster/workloads";
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
@@ -100,14 +100,14 @@ export function parseChallengeOptions(args: readonly string[]) {
 }
 
 /** The challenges to run, and how to run them. */
-export interface Request {
+export interface ChallengeRequest {
   /**
    * Whether the `beyond` command was given, which runs Maelstrom's workloads
    * instead of fly.io's challenges.
    */
   readonly isBeyond: boolean;
   readonly challenges: readonly Challenge[];
-  readonly pace: Pace;
+  readonly pace: ChallengeDuration;
   /** The absolute path of the program to test instead of the solutions. */
   readonly bin: string | undefined;
   /**
@@ -130,7 +130,7 @@ export interface Request {
 export function parse(
   args: readonly string[],
   variable: string | undefined = Deno.env.get("MAELSTROM") || undefined,
-): Request {
+): ChallengeRequest {
   const {
     names: words,
     nodeArguments,

@@ -5,19 +5,19 @@
  */
 import {
   type Challenge,
+  type ChallengeDuration,
   label,
-  type Pace,
   timeLimit,
 } from "@glomers/cluster/workloads";
 import { type OutputOptions } from "../../terminal/output.ts";
 import { writeTrusted } from "@glomers/terminal/streams";
-import { type Line, paint } from "./table.ts";
+import { type FinishedRun, paint } from "./table.ts";
 
 /**
  * Prints a line for each finished run. On a terminal, it also shows a progress
  * line for each run in progress.
  */
-export class Progress {
+export class ChallengeProgress {
   readonly #live: boolean;
   readonly #running = new Map<Challenge, { began: number; about: number }>();
   #shown = 0;
@@ -27,7 +27,7 @@ export class Progress {
   readonly #widths: readonly [label: number, title: number];
 
   constructor(
-    private readonly pace: Pace,
+    private readonly pace: ChallengeDuration,
     challenges: readonly Challenge[],
     private readonly output: OutputOptions,
   ) {
@@ -47,7 +47,7 @@ export class Progress {
     this.#draw();
   }
 
-  end({ challenge, passed, verdict, seconds }: Line): void {
+  end({ challenge, passed, verdict, seconds }: FinishedRun): void {
     this.#running.delete(challenge);
     const mark = passed ? paint("green", "✓") : paint("red", "✗");
     this.#draw(

@@ -33,7 +33,7 @@ export interface ChallengeResult extends UncaughtCount, Summary {
 }
 
 /** A finished run, which is shown as one row of the table. */
-export interface Line extends ChallengeResult {
+export interface FinishedRun extends ChallengeResult {
   readonly challenge: Challenge;
   readonly passed: boolean;
   readonly verdict: string;
@@ -54,7 +54,7 @@ export function gradeChallenge(
   challenge: Challenge,
   result: ChallengeResult,
   seconds: number,
-): Line {
+): FinishedRun {
   const comparisons = compare(challenge, result);
   // The performance of an incorrect run is irrelevant.
   const misses = result.valid === true
@@ -85,7 +85,7 @@ export function gradeChallenge(
 }
 
 /** Lists fly.io's performance targets, and whether each valid run met them. */
-export function formatTargets(lines: readonly Line[]): string[] {
+export function formatTargets(lines: readonly FinishedRun[]): string[] {
   return lines.filter(({ valid }) => valid === true).flatMap((line) =>
     line.comparisons.map(({ variant, missed, targetsText }) =>
       `fly.io's ${variant}: ${targetsText}: ${
@@ -96,7 +96,7 @@ export function formatTargets(lines: readonly Line[]): string[] {
 }
 
 /** Lists the injected faults, with a line for each run that had any. */
-export function faults(lines: readonly Line[]): string[] {
+export function faults(lines: readonly FinishedRun[]): string[] {
   return lines.flatMap(({ challenge, faultCounts = [] }) =>
     faultCounts.length === 0 ? [] : [
       `${label(challenge)}, ${challenge.title}: ${
@@ -108,7 +108,7 @@ export function faults(lines: readonly Line[]): string[] {
 
 /** Formats the verdict and metrics of each run as aligned columns. */
 export function table(
-  lines: readonly Line[],
+  lines: readonly FinishedRun[],
   heads: readonly [label: string, title: string] = ["", "challenge"],
 ): string {
   const fixed = (digits: number) => (n?: number) => n?.toFixed(digits) ?? "-";
@@ -138,7 +138,7 @@ export function table(
     .join("\n");
 }
 
-function colorVerdict(line: Line, text: string): string {
+function colorVerdict(line: FinishedRun, text: string): string {
   const found = line.verdict;
   return text.replace(
     ` ${found} `,

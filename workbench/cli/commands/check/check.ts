@@ -22,9 +22,9 @@ import {
   ReportQueue,
 } from "../../report_queue.ts";
 import {
+  type JsonSummary,
   prepareOutput,
   printResult,
-  type Summary,
 } from "../../terminal/output.ts";
 import { type CommandModule } from "@glomers/flags/command";
 import { exitCode } from "../../exit_code.ts";
@@ -45,7 +45,7 @@ import { RunError } from "@glomers/common";
 import { Store } from "@glomers/store";
 import { dryRun } from "./dry_run.ts";
 import {
-  type CheckOptions,
+  type CheckCommandOptions,
   checkSyntax,
   modelFlags,
   parseCheckOptions,
@@ -74,7 +74,7 @@ export async function checkCommand(
 }
 
 /** Like {@linkcode checkCommand}, for arguments that are already parsed. */
-export async function runCheck(options: CheckOptions): Promise<number> {
+export async function runCheck(options: CheckCommandOptions): Promise<number> {
   prepareOutput(options);
   if (options.printConverter) return await printConverter(options);
   for (const note of formatNotes(options.notes)) inform(`${note}\n`);
@@ -87,7 +87,7 @@ export async function runCheck(options: CheckOptions): Promise<number> {
 
 /** Prints a starter for `--convert`, and returns the exit code. */
 async function printConverter(
-  { names, format }: CheckOptions,
+  { names, format }: CheckCommandOptions,
 ): Promise<number> {
   const starter = await parsing(
     names[0],
@@ -99,7 +99,7 @@ async function printConverter(
 
 /** Checks the histories, and shows progress on a terminal if that is slow. */
 async function checkWithProgress(
-  options: CheckOptions,
+  options: CheckCommandOptions,
   pages: ReportQueue,
 ): Promise<Validity> {
   using _line = startActivityLine(options);
@@ -112,7 +112,7 @@ async function checkWithProgress(
 /** Checks a single history and explains its findings. */
 async function checkOne(
   paths: readonly string[],
-  options: CheckOptions,
+  options: CheckCommandOptions,
   pages: ReportQueue,
 ): Promise<Validity> {
   const checked = await check(paths, options);
@@ -123,7 +123,7 @@ async function checkOne(
 /** Prints the result of checking a single history. */
 export function printChecked(
   checked: Checked,
-  options: CheckOptions,
+  options: CheckCommandOptions,
   stored: StoredPaths,
 ): void {
   printResult(options, {
@@ -156,7 +156,7 @@ function kindsIn(
 export function summaryOf(
   { source, checker, own, verdict, again }: Checked,
   stored: StoredPaths | undefined,
-): Summary {
+): JsonSummary {
   const { valid, explanation, notes, operations } = verdict;
   const kinds = kindsIn({ verdict, again });
   return {
@@ -184,11 +184,11 @@ export function summaryOf(
  * totals. Histories that are not valid are saved in the store.
  */
 async function checkAll(
-  options: CheckOptions,
+  options: CheckCommandOptions,
   pages: ReportQueue,
 ): Promise<Validity> {
   const verdicts: Validity[] = [];
-  const histories: Summary[] = [];
+  const histories: JsonSummary[] = [];
   const status = new StatusLine();
   const counts = { valid: 0, invalid: 0, unknown: 0, unreadable: 0 };
   for (const [i, name] of options.names.entries()) {
@@ -248,7 +248,7 @@ async function checkAll(
  */
 function storeChecked(
   { source, checker, own, history, verdict, again }: Checked,
-  { noReport }: CheckOptions,
+  { noReport }: CheckCommandOptions,
   pages: ReportQueue,
 ): StoredPaths {
   const { run, setup } = source;
@@ -288,7 +288,7 @@ interface StoredPaths extends ReportOffer {
  */
 function formatChecked(
   { source, checker, own, verdict, again, routineNotes = [] }: Checked,
-  { asMaelstrom, verbose }: CheckOptions,
+  { asMaelstrom, verbose }: CheckCommandOptions,
   { folder = "not stored", ...offer }: StoredPaths,
 ): string {
   const { valid, findings, notes, outcomes, latencies } = verdict;

@@ -8,7 +8,7 @@ import { dryRunOf, formatDryRun } from "@glomers/checkers/pipeline";
 import { stringifyJson } from "@glomers/common";
 import { inform, print } from "@glomers/terminal";
 import { findModel } from "./choose_model.ts";
-import { type CheckOptions } from "./options.ts";
+import { type CheckCommandOptions } from "./options.ts";
 import { historiesOf, readSource } from "./source.ts";
 
 /**
@@ -17,7 +17,7 @@ import { historiesOf, readSource } from "./source.ts";
  * @returns the exit code, which is always 0
  * @throws {RunError} if a file cannot be read
  */
-export async function dryRun(options: CheckOptions): Promise<number> {
+export async function dryRun(options: CheckCommandOptions): Promise<number> {
   for (const paths of historiesOf(options)) {
     const [source, contents] = await readSource(paths, options);
     const notes: string[] = [];

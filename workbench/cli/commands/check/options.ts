@@ -147,7 +147,7 @@ export const checkSyntax: Command = {
 };
 
 /** The options of `check`. */
-export interface CheckOptions extends ReportOptions {
+export interface CheckCommandOptions extends ReportOptions {
   /**
    * The histories to check, given as file paths, folder paths or `-` for stdin.
    */
@@ -232,7 +232,7 @@ export async function parseCheckOptions(
   args: readonly string[],
   importable: Importable = ["workload", "model"],
   ignored: Flags = {},
-): Promise<CheckOptions> {
+): Promise<CheckCommandOptions> {
   const checker = await selectChecker(args, importable);
   const given = new Arguments(args, {
     ...checkSyntax,

@@ -27,9 +27,9 @@ import { camel, list } from "@glomers/flags";
 import { pollActivity, showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
-import { type CheckOptions } from "./options.ts";
+import { type CheckCommandOptions } from "./options.ts";
 import { nameOf, readSource, type Source } from "./source.ts";
-import { type Verdict, verdictOn } from "./verdict.ts";
+import { type HistoryVerdict, verdictOn } from "./verdict.ts";
 import { checkerOfWorkload } from "./workload_models.ts";
 
 const MODELS = "consistency-models";
@@ -41,7 +41,7 @@ export interface Checked {
   readonly own: ModelOptions;
   /** The normalized history. */
   readonly history: History | CompactHistory;
-  readonly verdict: Verdict;
+  readonly verdict: HistoryVerdict;
   /** The verdict's notes that report only routine readings of the file. */
   readonly routineNotes?: readonly string[];
   /**
@@ -60,7 +60,7 @@ export interface Checked {
  */
 export async function check(
   paths: readonly string[],
-  options: CheckOptions,
+  options: CheckCommandOptions,
 ): Promise<Checked> {
   const [source, prepared, required] = await readAndPrepare(paths, options);
   const { checker, history, options: own, routineNotes } = prepared;
@@ -95,7 +95,7 @@ function startClock(): () => number {
  */
 async function readAndPrepare(
   paths: readonly string[],
-  options: CheckOptions,
+  options: CheckCommandOptions,
 ): Promise<[Source, Prepared, required?: CheckResult]> {
   showActivity(`reading ${nameOf(paths)}`);
   const [source, contents] = await readSource(paths, options);
@@ -126,7 +126,7 @@ async function readAndPrepare(
 /** Adds the findings of a stored run that its history does not show. */
 async function withStoredRun(
   checked: Checked,
-  options: CheckOptions,
+  options: CheckCommandOptions,
 ): Promise<Checked> {
   const { source: { run }, checker, own, history, verdict } = checked;
   if (run?.result === undefined) return checked;
@@ -163,7 +163,7 @@ async function diagnosedFindings(
 
 /** Checks whether the command line changes a stored run's model or its flags. */
 function asksForOtherChecks(
-  options: CheckOptions,
+  options: CheckCommandOptions,
   { checker }: Checked,
   run: RunOptions,
 ): boolean {
@@ -179,7 +179,7 @@ function asksForOtherChecks(
 function requestedOptions(
   source: Source,
   checker: Checker,
-  options: CheckOptions,
+  options: CheckCommandOptions,
   notes: string[],
 ): ModelOptions {
   const { run, setup } = source;

@@ -25,7 +25,7 @@ import {
 } from "@glomers/checkers/pipeline";
 
 /** The verdict on a history, with its findings and statistics. */
-export interface Verdict extends Reported {
+export interface HistoryVerdict extends Reported {
   readonly valid: Validity;
   readonly asMaelstrom: MaelstromVerdict;
   readonly checked: CheckResult;
@@ -41,7 +41,10 @@ export interface Verdict extends Reported {
 }
 
 /** Adds the statistics of a history to the library's result. */
-export function verdictOn(prepared: Prepared, checked: CheckResult): Verdict {
+export function verdictOn(
+  prepared: Prepared,
+  checked: CheckResult,
+): HistoryVerdict {
   const { history } = prepared;
   const isCompact = history instanceof CompactHistory;
   const latencies = () =>

@@ -27,7 +27,7 @@ import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
 import { checkRaces, describeRacesWithoutBurst } from "./race_check.ts";
 import { checkInRealTime } from "./real_time_check.ts";
-import { nextUnsolved, type Selection } from "./select_stage.ts";
+import { nextUnsolved, type SelectedStage } from "./select_stage.ts";
 import {
   checkBySimulation,
   type PooledSettings,
@@ -90,7 +90,7 @@ export function hasPassed(
  */
 export async function attemptStage(
   project: Project,
-  selection: Selection,
+  selection: SelectedStage,
   options: AttemptOptions,
 ): Promise<number> {
   const { stage } = selection;
@@ -159,7 +159,7 @@ function formatNext(next: Stage | undefined): string {
  */
 export async function buildAndCheck(
   project: Project,
-  selection: Selection,
+  selection: SelectedStage,
   options: AttemptOptions,
 ): Promise<AttemptResult> {
   const { exercise, stage } = selection;
@@ -180,7 +180,7 @@ export async function buildAndCheck(
 /** Checks the stage's runs, and then the races of a node that passed them. */
 async function check(
   project: Project,
-  selection: Selection,
+  selection: SelectedStage,
   node: string,
   given: AttemptOptions,
 ): Promise<AttemptResult> {
@@ -216,7 +216,7 @@ async function check(
 
 async function checkRuns(
   project: Project,
-  selection: Selection,
+  selection: SelectedStage,
   program: string,
   options: AttemptOptions & PooledSettings,
 ): Promise<AttemptResult> {
@@ -241,7 +241,7 @@ async function checkRuns(
  */
 async function simulate(
   project: Project,
-  { exercise, stage }: Selection,
+  { exercise, stage }: SelectedStage,
   program: string,
   settings: PooledSettings,
 ): Promise<AttemptResult> {

@@ -8,18 +8,18 @@ import { type Exercise, exercises, type Stage } from "@glomers/exercises";
 import { type Project } from "../../project/project.ts";
 
 /** A stage and the exercise that it belongs to. */
-export interface Selection {
+export interface SelectedStage {
   readonly exercise: Exercise;
   readonly stage: Stage;
 }
 
 /** All stages, in the order in which a learner solves them. */
-export const allStages: readonly Selection[] = exercises.flatMap((exercise) =>
-  exercise.stages.map((stage) => ({ exercise, stage }))
-);
+export const allStages: readonly SelectedStage[] = exercises.flatMap((
+  exercise,
+) => exercise.stages.map((stage) => ({ exercise, stage })));
 
 /** @throws {UsageError} if no stage has the name */
-export function stageNamed(name: string): Selection {
+export function stageNamed(name: string): SelectedStage {
   const found = allStages.find(({ stage }) => stage.id === name.toLowerCase());
   if (found !== undefined) return found;
   const choices = stageIds.join(", ");
@@ -27,7 +27,7 @@ export function stageNamed(name: string): Selection {
 }
 
 /** Returns the stage that the learner is working on. */
-export function currentStage(project: Project): Selection {
+export function currentStage(project: Project): SelectedStage {
   const { current } = project;
   return allStages.find(({ stage }) => stage.id === current) ??
     nextUnsolved(project) ?? allStages[allStages.length - 1];
@@ -40,7 +40,7 @@ export function currentStage(project: Project): Selection {
 export function nextUnsolved(
   project: Project,
   after?: Stage,
-): Selection | undefined {
+): SelectedStage | undefined {
   const start = allStages.findIndex(({ stage }) => stage.id === after?.id) + 1;
   return [...allStages.slice(start), ...allStages.slice(0, start)]
     .find(({ stage }) => project.levelOf(stage.id) === undefined);
@@ -55,7 +55,7 @@ export function nextUnsolved(
 export function selectStage(
   words: readonly string[],
   openProject: () => Project,
-): Selection {
+): SelectedStage {
   if (words.length > 1) {
     throw new UsageError(`expected one stage, but got ${words.join(" ")}`);
   }

@@ -59,7 +59,7 @@ export const hostOf = (
   program: string,
   isExecutable: boolean,
 ): SimulatedRun["host"] =>
-  isExecutable ? hostFields({ program }, "traced").host : undefined;
+  isExecutable ? hostFields({ program }, "process").host : undefined;
 
 /** The worker processes of one check, which all of its executables share. */
 export class StagePools implements AsyncDisposable {

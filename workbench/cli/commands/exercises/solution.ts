@@ -17,7 +17,7 @@ import {
 } from "@glomers/flags/command";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { Project } from "../../project/project.ts";
-import { type Selection, selectStage, stageIds } from "./select_stage.ts";
+import { type SelectedStage, selectStage, stageIds } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";
 
 const flags = {
@@ -53,7 +53,7 @@ export const command: CommandModule = {
   },
 };
 
-function formatWarning({ exercise, stage }: Selection): string {
+function formatWarning({ exercise, stage }: SelectedStage): string {
   const scope = exercise.stages.length > 1 ? "every stage of " : "";
   const warning = "Spoiler warning: our solution and its lesson give away " +
     `the answer to ${scope}challenge ${exercise.challenge}. You will learn ` +

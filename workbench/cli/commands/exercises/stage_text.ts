@@ -14,7 +14,7 @@ import {
 import { calledAs } from "@glomers/flags/command";
 import { aligned, indent } from "@glomers/terminal";
 import { type Project } from "../../project/project.ts";
-import { type Selection } from "./select_stage.ts";
+import { type SelectedStage } from "./select_stage.ts";
 
 /** The maximum length of a line of prose, in characters. */
 const WIDTH = 80;
@@ -59,7 +59,7 @@ export function formatSuggestions(suggestions: readonly Suggestion[]): string {
 
 /** Formats a stage's task, requests and pass criterion. */
 export function formatTask(
-  { exercise, stage }: Selection,
+  { exercise, stage }: SelectedStage,
   project?: Project,
 ): string {
   const sections = [

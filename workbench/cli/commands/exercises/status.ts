@@ -14,7 +14,7 @@ import {
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
-import { Project, type StageProgress } from "../../project/project.ts";
+import { Project, type StageRecord } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
 import {
   attemptFlags,
@@ -26,7 +26,7 @@ import {
   allStages,
   currentStage,
   nextUnsolved,
-  type Selection,
+  type SelectedStage,
 } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";
 
@@ -99,7 +99,7 @@ function formatStatus(project: Project): string {
 }
 
 function describeProgress(
-  { passed, passedFlyIo, failing, realTime }: StageProgress,
+  { passed, passedFlyIo, failing, realTime }: StageRecord,
 ): string {
   if (!passed && !passedFlyIo) return failing ? "failing" : "";
   if (failing) {
@@ -109,7 +109,7 @@ function describeProgress(
   return realTime ? `${verdict}${passed ? "" : ","} in real time` : verdict;
 }
 
-const passedStages = (project: Project): Selection[] =>
+const passedStages = (project: Project): SelectedStage[] =>
   allStages.filter(({ stage }) => project.levelOf(stage.id) !== undefined);
 
 /**
@@ -117,7 +117,7 @@ const passedStages = (project: Project): Selection[] =>
  * replace those of an earlier stage, because both stages share one program. For
  * example, 3e trades the low latency of 3d for fewer messages.
  */
-export function stagesToRecheck(project: Project): Selection[] {
+export function stagesToRecheck(project: Project): SelectedStage[] {
   const passed = passedStages(project);
   return passed.map(({ exercise, stage }, index) => {
     const isReplaced = passed.slice(index + 1).some((later) =>

@@ -80,7 +80,7 @@ async function fuzzCommand(
   for (const note of notes) warn(note);
   using program = prepareProgram(given.space.base, host);
   // A measured time would make the search depend on the machine's speed.
-  const startsSlowly = host === "traced" && !isCompiled(base.program);
+  const startsSlowly = host === "process" && !isCompiled(base.program);
   const context: SearchContext = {
     options: { ...given, space: { ...given.space, base, startsSlowly } },
     args,

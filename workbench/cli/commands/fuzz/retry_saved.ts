@@ -4,7 +4,7 @@
  * @module
  */
 import { type SeedRunner } from "@glomers/search";
-import { restoreFailure, Retry, takeTurns } from "@glomers/search/fuzz";
+import { FailureRetry, restoreFailure, takeTurns } from "@glomers/search/fuzz";
 import { ignoringLimits } from "@glomers/search/pool";
 import { untilInterrupted } from "../../terminal/interruption.ts";
 import { type SavedFile } from "./saved_files.ts";
@@ -36,7 +36,12 @@ export async function retrySaved(
 ): Promise<{ outcomes: SavedOutcome[]; failures: FailedRun[] }> {
   const tests = files.map(({ file, saved }) => {
     const restored = restoreFailure(saved, space);
-    return { file, saved, ...restored, retry: new Retry(restored.jobs, space) };
+    return {
+      file,
+      saved,
+      ...restored,
+      retry: new FailureRetry(restored.jobs, space),
+    };
   });
   const hasTime = (): boolean => progress.seconds < DURATION_SHARE * duration;
   const turns = takeTurns(

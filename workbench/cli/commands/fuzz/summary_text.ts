@@ -5,7 +5,11 @@
  */
 import { counted } from "@glomers/common";
 import { plain } from "@glomers/checkers/findings";
-import { type Level, type Range, type Totals } from "@glomers/search/fuzz";
+import {
+  type Range,
+  type SearchLevel,
+  type Totals,
+} from "@glomers/search/fuzz";
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
 import { row } from "../../terminal/summary.ts";
@@ -118,7 +122,7 @@ export function formatBounds({ drops, kills, timers }: Bounds): string {
 
 /** Describes the schedules that were tried with one number of requests. */
 export function formatLevel(
-  { requests, schedules, valid, truncated, isFinished }: Level,
+  { requests, schedules, valid, truncated, isFinished }: SearchLevel,
   { steps }: Bounds,
 ): string {
   const count = countOf(schedules, "schedule");

@@ -24,9 +24,10 @@ import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
 
 /**
  * A way to run nodes under virtual time: as functions in the simulator's own
- * process, as WebAssembly modules, or as traced processes.
+ * process, as WebAssembly modules, or as separate processes, which the tracer
+ * or the Python host controls.
  */
-export type Host = "typescript" | "wasi" | "traced";
+export type Host = "typescript" | "wasi" | "process";
 
 export { CAN_TRACE };
 
@@ -42,16 +43,16 @@ export function chooseHost(
 ): Host {
   const stats = statSync(program, { throwIfNoEntry: false });
   if (stats?.isDirectory()) return "wasi";
-  if (!stats?.isFile()) return isExecutable ? "traced" : "typescript";
+  if (!stats?.isFile()) return isExecutable ? "process" : "typescript";
   if (program.endsWith(".wasm")) return "wasi";
   if (WASI_SOURCE.test(basename(program))) {
     // A first line such as `//usr/bin/env go run "$0"` makes source code run.
     const isScript = WASI_SOURCE.test(extname(program)) &&
       howToBuild(program) === undefined;
-    return isExecutable && isScript ? "traced" : "wasi";
+    return isExecutable && isScript ? "process" : "wasi";
   }
   const mayBeModule = JAVASCRIPT_FILE.test(program) || extname(program) === "";
-  if (!mayBeModule || isCompiled(program)) return "traced";
+  if (!mayBeModule || isCompiled(program)) return "process";
   const kind = scriptKindOf(program);
   const { shebang, readsStdin } = kind;
   if (kind.exportsProgram) {
@@ -59,19 +60,21 @@ export function chooseHost(
     const needsLauncher = kind.importsPackage && DOWNLOADED_DENO in process.env;
     const canStart = shebang !== undefined && kind.startsItself &&
       !needsLauncher && hasExecutePermission(program);
-    return isExecutable && canStart ? "traced" : "typescript";
+    return isExecutable && canStart ? "process" : "typescript";
   }
-  if (isExecutable || shebang !== undefined) return "traced";
+  if (isExecutable || shebang !== undefined) return "process";
   // The file may be a module whose author forgot the export. Importing it
   // produces the error that says so.
-  return JAVASCRIPT_FILE.test(program) && !readsStdin ? "typescript" : "traced";
+  return JAVASCRIPT_FILE.test(program) && !readsStdin
+    ? "typescript"
+    : "process";
 }
 
 /** Like `chooseHost`, but TypeScript does without a tracer if there is none. */
 export async function chooseAvailableHost(run: SimulatedRun): Promise<Host> {
   const { program } = run;
   const host = chooseHost(run);
-  const hasChoice = host === "traced" && run.host === undefined &&
+  const hasChoice = host === "process" && run.host === undefined &&
     isFile(program) && chooseHost({ program }) === "typescript";
   return hasChoice && !await isTracerAvailable() ? "typescript" : host;
 }
@@ -84,7 +87,7 @@ export function hostFields(
   run: Pick<SimulatedRun, "program"> & Partial<SimulatedRun>,
   host: Host,
 ): Pick<SimulatedRun, "isExecutable" | "host"> {
-  if (host !== "traced") return { isExecutable: undefined, host: run.host };
+  if (host !== "process") return { isExecutable: undefined, host: run.host };
   if (run.host !== undefined || !isPythonScript(run.program)) {
     return { isExecutable: true, host: run.host };
   }
@@ -99,9 +102,9 @@ export function explainChoice(
   { program, isExecutable }: SimulatedRun,
   host: Host,
 ): string | undefined {
-  if (Boolean(isExecutable) === (host === "traced")) return undefined;
+  if (Boolean(isExecutable) === (host === "process")) return undefined;
   const reasons: Readonly<Record<Host, string>> = {
-    traced: "is an executable or a script, so it runs as a process, " +
+    process: "is an executable or a script, so it runs as a process, " +
       "as with --bin",
     wasi: "is not an executable, so it runs as WebAssembly, as with --program",
     typescript: "cannot run as a traced process here, " +
@@ -119,7 +122,7 @@ export function checkFlags(
   run: SimulatedRun & { readonly breakAt?: number },
   host: Host,
 ): void {
-  if (host !== "traced" && run.host !== undefined) {
+  if (host !== "process" && run.host !== undefined) {
     throw new UsageError(
       `--host cannot be used with ${displayPath(run.program)}, ` +
         "because that program does not run as a process.",
@@ -144,7 +147,7 @@ export function checkFlags(
         `${host === "wasi" ? "WebAssembly" : "a process"}.`,
     );
   }
-  if (host === "traced" && run.diskSize !== "unbounded") {
+  if (host === "process" && run.diskSize !== "unbounded") {
     throw new UsageError(
       "--disk-size cannot be used with --bin, because the disk of an " +
         "executable consists of real files.",

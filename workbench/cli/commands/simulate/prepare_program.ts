@@ -91,10 +91,10 @@ export function prepareProgram(
 ): PreparedProgram {
   const { program, workload, nemesis, latencyDist } = given;
   if (hostFields(given, host).host === "python") checkExecutable(program);
-  else if (host === "traced") requireTracer(program);
+  else if (host === "process") requireTracer(program);
   const choice = explainChoice(given, host);
   if (choice !== undefined) warn(choice);
-  if (host === "traced") {
+  if (host === "process") {
     return {
       path: program,
       poolOptions: { programs: [], tracesExecutables: true },

@@ -147,7 +147,7 @@ Deno.test("--break-at explains why it cannot pause", async (t) => {
     await wording.throws(t, () => fixture.run("--break-at=2", flags), usage);
   }
   await wording.throws(t, () => fixture.run("--inspect-port=0"), usage);
-  for (const host of ["wasi", "traced"] as const) {
+  for (const host of ["wasi", "process"] as const) {
     const run = { ...fixture.run("--break-at=2"), program: "node" };
     await wording.throws(t, () => checkFlags(run, host), usage);
   }

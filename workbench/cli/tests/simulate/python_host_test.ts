@@ -27,7 +27,7 @@ const RANDOM = [
 
 function parse(args: readonly string[]): SimulatedRun {
   const run = parseSimulateOptions(args);
-  return { ...run, ...hostFields(run, "traced") };
+  return { ...run, ...hostFields(run, "process") };
 }
 
 const runOf = (style: string, id: string, ...flags: string[]): SimulatedRun =>

@@ -22,7 +22,7 @@ const PASSWORD = /:\/\/[^/@:]*:.+@|password(=|$)/i;
 type CreateHost = (id: string, events: NodeEvents) => NodeHost;
 
 /** The data of one run on an external server, if the nodes use one. */
-export class ExternalServer {
+export class ExternalServerData {
   /** A name for the run's data, which differs even between runs of one seed. */
   readonly runId: string = crypto.randomUUID().replaceAll("-", "");
   /** The nodes whose setup has begun and has not failed. */

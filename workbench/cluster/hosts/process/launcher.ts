@@ -15,8 +15,8 @@ import {
 } from "../../run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
-import { ExternalServer } from "./external_server.ts";
-import { type LogFile, ProcessNode } from "./process_node.ts";
+import { ExternalServerData } from "./external_server.ts";
+import { ProcessNode, type StderrFile } from "./process_node.ts";
 import { Watchdog } from "./watchdog.ts";
 
 /** The destinations of the files that node processes produce. */
@@ -24,13 +24,13 @@ export interface ProcessSettings {
   /** The run's folder. With `--disk`, it must contain the data folder. */
   readonly storePath: string;
   /** Opens the log of a node. */
-  readonly log: (id: string) => LogFile;
+  readonly log: (id: string) => StderrFile;
 }
 
 export class ProcessLauncher implements Launcher, AsyncDisposable {
   readonly #watchdog = new Watchdog();
   readonly #logBudget: LogBudget;
-  readonly #server: ExternalServer;
+  readonly #server: ExternalServerData;
 
   constructor(
     private readonly run: RunOptions & { readonly bin: string },
@@ -38,7 +38,7 @@ export class ProcessLauncher implements Launcher, AsyncDisposable {
     private readonly settings: ProcessSettings,
   ) {
     this.#logBudget = new LogBudget(() => scheduler.now());
-    this.#server = new ExternalServer(run);
+    this.#server = new ExternalServerData(run);
   }
 
   get usesExternalServer(): boolean {

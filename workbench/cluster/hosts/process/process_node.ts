@@ -23,7 +23,7 @@ import { type LogBudget } from "../../output/log_limit.ts";
 import { print } from "@glomers/terminal";
 
 /** The file that stores a node's stderr. */
-export interface LogFile {
+export interface StderrFile {
   /** The file's path, or undefined if the log is discarded. */
   readonly path: string | undefined;
   writeBytes(bytes: Uint8Array): void;
@@ -41,7 +41,7 @@ export interface ProcessOptions {
   /** A folder to erase when the node restarts after a kill. @default none */
   readonly wiped?: string;
   /** The destination of the node's stderr. */
-  readonly log: LogFile;
+  readonly log: StderrFile;
   /** The log budget that all nodes share. @default no limit */
   readonly logBudget?: LogBudget;
   /** Whether to print the node's stderr as well. */

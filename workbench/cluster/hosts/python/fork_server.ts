@@ -28,7 +28,7 @@ export const FRAME = {
   HAS_READ: 6,
 } as const;
 
-export interface Frame {
+export interface ForkServerFrame {
   readonly kind: number;
   readonly payload: Buffer;
 }
@@ -90,7 +90,7 @@ export class ForkServer {
    *
    * @throws {UncontrolledError} if the interpreter itself has ended
    */
-  *exchange(request: string): Generator<Frame> {
+  *exchange(request: string): Generator<ForkServerFrame> {
     if (this.#state === "ending") this.#readFrame();
     this.#state = "running";
     this.#write(request);
@@ -130,7 +130,7 @@ export class ForkServer {
     }
   }
 
-  #readFrame(): Frame {
+  #readFrame(): ForkServerFrame {
     const header = this.#read(HEADER_BYTES);
     return { kind: header[0], payload: this.#read(header.readUInt32LE(1)) };
   }

@@ -14,7 +14,7 @@ import { Stepper } from "../stepper.ts";
 import { type HostOptions } from "../virtual_world.ts";
 import { describeWaitStatus } from "../wait_status.ts";
 import { ENVIRONMENT_HINT } from "../tracer/environment.ts";
-import { type ForkServer, FRAME, type Frame } from "./fork_server.ts";
+import { type ForkServer, type ForkServerFrame, FRAME } from "./fork_server.ts";
 
 /** A millisecond in the shim's unit, which is the nanosecond. */
 const MILLISECOND = 1e6;
@@ -89,7 +89,7 @@ export class PythonNode implements NodeHost, Disposable {
     }
   }
 
-  #handle({ kind, payload }: Frame): void {
+  #handle({ kind, payload }: ForkServerFrame): void {
     const { scheduler } = this;
     switch (kind) {
       case FRAME.STDOUT:

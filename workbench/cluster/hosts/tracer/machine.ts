@@ -19,7 +19,7 @@ import { busyLoop, TracerLimit } from "./linux/libc.ts";
 import { BadAddress } from "./linux/memory.ts";
 import { assembleFilter, installFilter } from "./linux/seccomp.ts";
 import { hasDeliverableSignal } from "./linux/signals.ts";
-import { type Command, spawnTraced } from "./linux/spawn.ts";
+import { type SpawnCommand, spawnTraced } from "./linux/spawn.ts";
 import { ERRNO } from "./linux/syscalls.ts";
 import { TraceeKilled } from "./linux/tracee.ts";
 import { rewriteVdso } from "./linux/vdso.ts";
@@ -57,7 +57,7 @@ export interface MachineOptions
   extends Pick<System, "output" | "folders" | "disk" | "rejections"> {
   /** The threads that are known to poll, which the nodes of a run share. */
   readonly provenLoops: Set<number>;
-  readonly command: Command;
+  readonly command: SpawnCommand;
   readonly clock: VirtualClock;
   readonly random: Random;
   /** The mean duration of a disk sync, in ms. */

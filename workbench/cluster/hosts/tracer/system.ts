@@ -50,6 +50,6 @@ export interface System {
  * Handles a trapped system call. It either finishes the call, passes the call
  * to the kernel, or sets `thread.wait`.
  */
-export type Handler = (thread: Thread, system: System) => void;
+export type SyscallHandler = (thread: Thread, system: System) => void;
 
-export type Handlers = Partial<Record<SyscallName, Handler>>;
+export type SyscallHandlers = Partial<Record<SyscallName, SyscallHandler>>;

@@ -19,7 +19,7 @@ import { describeWaitStatus } from "../wait_status.ts";
 import { ENVIRONMENT_HINT } from "./environment.ts";
 import { MILLISECOND, VirtualClock } from "./clock.ts";
 import { TracerLimit } from "./linux/libc.ts";
-import { type Command, ExecError } from "./linux/spawn.ts";
+import { ExecError, type SpawnCommand } from "./linux/spawn.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
 import { Rejections } from "./rejections.ts";
 import { OpenRequests } from "./silence.ts";
@@ -31,7 +31,7 @@ export interface TracedOptions
     Pick<MachineOptions, "folders" | "provenLoops" | "disk"> {
   /** The path of the executable, for messages. */
   readonly bin: string;
-  readonly command: Command;
+  readonly command: SpawnCommand;
   /** The mean duration of a disk sync, in ms. */
   readonly diskLatencyMs: number;
   /** A folder to erase when the node is killed. @default none */

@@ -31,7 +31,7 @@ import {
 } from "../../run_options.ts";
 import { tracedEnvironment } from "./environment.ts";
 import { pinToCurrentCore } from "./linux/affinity.ts";
-import { type Command } from "./linux/spawn.ts";
+import { type SpawnCommand } from "./linux/spawn.ts";
 import { Ticker } from "./linux/wait.ts";
 import { MirroredDisk } from "./mirrored_disk.ts";
 import { PrivateFolders } from "./private_folders.ts";
@@ -62,7 +62,7 @@ const FOLDER_SYNC_ADVICE = "A power failure reverted a folder entry. After " +
  */
 export class Tracer implements TracedProgram, Disposable {
   readonly #resources = new DisposableStack();
-  readonly #command: Command;
+  readonly #command: SpawnCommand;
   readonly #folders: PrivateFolders;
   readonly #provenLoops = new Set<number>();
   readonly #nodes: TracedNode[] = [];

@@ -23,7 +23,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** Reads the values of a module, or of a part of one, in order. */
-export class Reader {
+export class BinaryReader {
   at = 0;
 
   constructor(readonly bytes: Uint8Array) {}
@@ -44,10 +44,10 @@ export class Reader {
   }
 
   /** Reads a length-prefixed block. */
-  part(): Reader {
+  part(): BinaryReader {
     const size = this.number();
     this.at += size;
-    return new Reader(this.bytes.subarray(this.at - size, this.at));
+    return new BinaryReader(this.bytes.subarray(this.at - size, this.at));
   }
 
   /** Returns the bytes that have been read since a position. */
@@ -60,7 +60,7 @@ export class Reader {
   }
 
   /** Reads the remaining bytes as a length-prefixed vector. */
-  list<T>(item: (from: Reader) => T): T[] {
+  list<T>(item: (from: BinaryReader) => T): T[] {
     this.number();
     const items: T[] = [];
     while (this.hasMore) items.push(item(this));
@@ -69,8 +69,10 @@ export class Reader {
 }
 
 /** Returns the sections by ID. Custom sections are keyed by name. */
-export function sectionsOf(reader: Reader): Map<number | string, Reader> {
-  const sections = new Map<number | string, Reader>();
+export function sectionsOf(
+  reader: BinaryReader,
+): Map<number | string, BinaryReader> {
+  const sections = new Map<number | string, BinaryReader>();
   while (reader.hasMore) {
     const [id, part] = [reader.number(), reader.part()];
     sections.set(id === section.custom ? part.text() : id, part);

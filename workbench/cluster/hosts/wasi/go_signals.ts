@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { HEADER, Reader, section, sectionsOf } from "./binary_format.ts";
+import { BinaryReader, HEADER, section, sectionsOf } from "./binary_format.ts";
 
 /**
  * The names of the functions to patch. The first is the goroutine that waits
@@ -40,7 +40,7 @@ const FUNCTION_NAMES = 1;
  */
 export function withoutGoSignals(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const copy = new Uint8Array(module);
-  const sections = sectionsOf(new Reader(copy.subarray(HEADER)));
+  const sections = sectionsOf(new BinaryReader(copy.subarray(HEADER)));
   const names = sections.get("name");
   if (names === undefined) return copy;
   const functions = sectionsOf(names).get(FUNCTION_NAMES)

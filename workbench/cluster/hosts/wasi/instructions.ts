@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Reader } from "./binary_format.ts";
+import { type BinaryReader } from "./binary_format.ts";
 
 /** Opcodes by name. The high byte is the prefix, if there is one. */
 export const opcode = {
@@ -52,7 +52,7 @@ const INTEGER_COUNTS: readonly [first: number, last: number, count: number][] =
  * @throws {Error} if the instruction is unknown
  */
 export function readInstruction(
-  reader: Reader,
+  reader: BinaryReader,
 ): { code: number; last: number } {
   let code = reader.bytes[reader.at++];
   if (code >= FIRST_PREFIX) code = (code << 8) + reader.number();

@@ -7,12 +7,12 @@
  * @module
  */
 import {
+  BinaryReader,
   encodeList,
   encodeNumber,
   encodePart,
   encodeText,
   HEADER,
-  Reader,
   section,
   sectionsOf,
 } from "./binary_format.ts";
@@ -42,16 +42,16 @@ const CALLS = [
 export function withSimulatedThreads(
   module: Uint8Array<ArrayBuffer>,
 ): Uint8Array<ArrayBuffer> {
-  const sections = sectionsOf(new Reader(module.subarray(HEADER)));
+  const sections = sectionsOf(new BinaryReader(module.subarray(HEADER)));
   const imports = readImports(sections.get(section.imports));
   const types = sections.get(section.types);
   if (imports === undefined || types === undefined) return module;
   const typeCount = types.number();
   const firstNew = imports.entries.length - 1;
-  const readFunction = (reader: Reader): number[] =>
+  const readFunction = (reader: BinaryReader): number[] =>
     renumber(reader.number(), firstNew);
 
-  const rewriters: Record<number, (reader: Reader) => number[]> = {
+  const rewriters: Record<number, (reader: BinaryReader) => number[]> = {
     [section.types]: (reader) => [
       ...encodeNumber(typeCount + CALLS.length),
       ...reader.bytes.subarray(reader.at),
@@ -107,14 +107,14 @@ export function createMemory(
 ): WebAssembly.Memory | undefined {
   const [limits] = WebAssembly.Module.customSections(module, THREADS);
   if (limits === undefined) return undefined;
-  const reader = new Reader(new Uint8Array(limits));
+  const reader = new BinaryReader(new Uint8Array(limits));
   const [initial, maximum] = [reader.number(), reader.number()];
   return new WebAssembly.Memory({ initial, maximum });
 }
 
 /** Reads the imports if they are functions and a shared memory. */
 function readImports(
-  reader: Reader | undefined,
+  reader: BinaryReader | undefined,
 ): { entries: number[][]; limits: number[] } | undefined {
   const entries: number[][] = [];
   let limits: number[] | undefined;
@@ -136,7 +136,7 @@ function readImports(
 const renumber = (index: number, firstNew: number): number[] =>
   encodeNumber(index < firstNew ? index : index + CALLS.length);
 
-function rewriteBody(reader: Reader, firstNew: number): number[] {
+function rewriteBody(reader: BinaryReader, firstNew: number): number[] {
   // Each group of local variables has a count and a type.
   for (let left = 2 * reader.number(); left > 0; left--) reader.number();
   const body = [...reader.since(0)];

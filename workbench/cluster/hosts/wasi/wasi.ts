@@ -11,12 +11,12 @@ import { START_DATE } from "../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
 import { type SimulatedFolders } from "../../disk/simulated_folders.ts";
 import {
-  type Call,
-  type Calls,
   errno,
   kind,
   ModuleMemory,
   openedAs,
+  type WasiCall,
+  type WasiCalls,
 } from "./wasi_abi.ts";
 import { OutputStalls } from "./output_stalls.ts";
 import { createMemory, THREADS } from "./thread_patch.ts";
@@ -286,7 +286,7 @@ export class Wasi {
           this.#missingCall = name;
           return errno.notThere;
         });
-      const call: Call = (...args) => {
+      const call: WasiCall = (...args) => {
         this.#checkMemory();
         return perform(...args);
       };
@@ -317,7 +317,7 @@ export class Wasi {
    * The engine subscribes to the result later, so it resumes the module
    * directly after `onRun`.
    */
-  #announcingResume(call: Call): Call {
+  #announcingResume(call: WasiCall): WasiCall {
     const { onRun } = this.world;
     return (...args) => {
       const result = call(...args);
@@ -327,7 +327,7 @@ export class Wasi {
   }
 
   /** Returns the implementations of the WASI calls that do not need a disk. */
-  #calls(): Calls {
+  #calls(): WasiCalls {
     const { args } = this.world;
     // The first definition of a variable applies.
     const env = this.world.env.concat(this.#hasThreads ? THREAD_STACK : []);
@@ -584,9 +584,9 @@ const isForThreads = (from: string, name: string): boolean =>
  * others are files. Returns undefined if the call is not implemented.
  */
 function dispatchByDescriptor(
-  forStreams: Call | undefined,
-  forFiles: Call | undefined,
-): Call | undefined {
+  forStreams: WasiCall | undefined,
+  forFiles: WasiCall | undefined,
+): WasiCall | undefined {
   if (forStreams === undefined || forFiles === undefined) {
     return forFiles ?? forStreams;
   }

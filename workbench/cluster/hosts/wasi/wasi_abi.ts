@@ -6,10 +6,10 @@
  */
 
 /** A function that a module imports. */
-export type Call = (...args: never[]) => unknown;
+export type WasiCall = (...args: never[]) => unknown;
 
 /** The functions that a module can import, keyed by name. */
-export type Calls = Readonly<Record<string, Call>>;
+export type WasiCalls = Readonly<Record<string, WasiCall>>;
 
 /** WASI's error codes. */
 export const errno = {

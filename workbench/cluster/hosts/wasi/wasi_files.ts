@@ -8,12 +8,12 @@ import { type Entry, Folder, type Naming } from "../../disk/name_log.ts";
 import { type SimulatedFolders } from "../../disk/simulated_folders.ts";
 import { SimulatedFile } from "../../disk/simulated_file.ts";
 import {
-  type Call,
-  type Calls,
   errno,
   kind,
   type ModuleMemory,
   openedAs,
+  type WasiCall,
+  type WasiCalls,
 } from "./wasi_abi.ts";
 
 /** A failed call, with its WASI error code. */
@@ -84,7 +84,7 @@ export class WasiFiles {
    * The implementations of the WASI calls, keyed by name. They handle only file
    * descriptors 3 and above.
    */
-  get calls(): Calls {
+  get calls(): WasiCalls {
     const { memory } = this;
     const returnU32 = (at: number, value: number) => {
       memory.data.setUint32(at, value, true);
@@ -94,7 +94,7 @@ export class WasiFiles {
       memory.data.setBigUint64(at, BigInt(value), true);
       return errno.ok;
     };
-    const calls: Calls = {
+    const calls: WasiCalls = {
       fd_prestat_get: (fd: number, at: number) => {
         if (fd !== ROOT) return errno.badFile;
         memory.clear(at, 8);
@@ -288,7 +288,7 @@ export class WasiFiles {
   }
 
   /** Wraps a call so that time may pass after it has succeeded. */
-  #delayed(call: Call): Call {
+  #delayed(call: WasiCall): WasiCall {
     return (...args) => {
       const result = call(...args);
       if (result !== errno.ok) return result;

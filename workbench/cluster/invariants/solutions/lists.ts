@@ -18,8 +18,8 @@ import { type History, pairs } from "@glomers/checkers/history";
 import { type Invariant } from "../invariant.ts";
 
 /** `["r", key, null]`, `["append", key, element]` or `["w", key, value]`. */
-export type Op = [f: string, key: unknown, value: unknown];
-export type Stamp = [time: number, origin: string];
+export type ListOperation = [f: string, key: unknown, value: unknown];
+export type ListStamp = [time: number, origin: string];
 
 /**
  * The state that a node exposes. Its fields are documented in
@@ -27,13 +27,16 @@ export type Stamp = [time: number, origin: string];
  */
 export interface Revealed {
   readonly isLasting: boolean;
-  readonly unsettled: { readonly stamp: Stamp; readonly op: Op }[];
-  came?(write: Op, visible: unknown, version?: Stamp): void;
+  readonly unsettled: {
+    readonly stamp: ListStamp;
+    readonly op: ListOperation;
+  }[];
+  came?(write: ListOperation, visible: unknown, version?: ListStamp): void;
 }
 
 /** A register's value, and the timestamp of its write. */
 interface Version {
-  readonly stamp: Stamp;
+  readonly stamp: ListStamp;
   readonly value: unknown;
 }
 
@@ -41,7 +44,7 @@ interface Version {
  * Compares two timestamps. It does not reuse the node program's comparison
  * function, because that function may itself contain a bug.
  */
-const isBefore = ([a, x]: Stamp, [b, y]: Stamp): boolean =>
+const isBefore = ([a, x]: ListStamp, [b, y]: ListStamp): boolean =>
   a < b || a === b && x < y;
 
 export class ListsInvariant implements Invariant<Revealed> {
@@ -65,7 +68,7 @@ export class ListsInvariant implements Invariant<Revealed> {
   revealed(id: string, state: Revealed): void {
     this.#nodes.set(id, state);
     const lengths = new Map<string, number>();
-    const stamps = new Map<string, Stamp>();
+    const stamps = new Map<string, ListStamp>();
     state.came = (write, visible, stamp) => {
       const name = canonicalJson(write[1]);
       if (!this.#shouldCheck(name, write, stamp)) return;
@@ -84,7 +87,7 @@ export class ListsInvariant implements Invariant<Revealed> {
     return this.#problem;
   }
 
-  #shouldCheck(name: string, [f]: Op, stamp?: Stamp): boolean {
+  #shouldCheck(name: string, [f]: ListOperation, stamp?: ListStamp): boolean {
     const kind = stamp?.[1] === "" ? `${f} in the log` : f;
     if (this.#kinds.getOrInsert(name, kind) === kind) return true;
     this.#kinds.set(name, "mixed");
@@ -121,8 +124,8 @@ export class ListsInvariant implements Invariant<Revealed> {
     id: string,
     name: string,
     value: unknown,
-    stamp: Stamp,
-    stamps: Map<string, Stamp>,
+    stamp: ListStamp,
+    stamps: Map<string, ListStamp>,
   ): string | undefined {
     const before = stamps.get(name);
     stamps.set(name, stamp);
@@ -174,7 +177,7 @@ class Appends {
   constructor(history: History) {
     for (const { invoke, complete } of pairs(history)) {
       if (invoke.f !== "txn" || complete?.type === "fail") continue;
-      for (const [f, key, value] of invoke.value as Op[]) {
+      for (const [f, key, value] of invoke.value as ListOperation[]) {
         if (f === "w") this.#registers.add(canonicalJson(key));
         if (f !== "append") continue;
         const count = this.#countOf(canonicalJson(key), value);

@@ -17,7 +17,7 @@ type Write = readonly [
 ];
 
 /** The state that a node exposes by calling `node.reveal`. */
-export interface Versions {
+export interface RevealedVersions {
   /**
    * Returns the node's versions in order of arrival. Versions that have been
    * overwritten may be omitted.
@@ -33,7 +33,7 @@ export interface Versions {
 }
 
 interface Copy {
-  readonly versions: Versions;
+  readonly versions: RevealedVersions;
   readonly writes: Map<string, Write>;
   /**
    * The sequence number (`change`) of the last version that has been checked.
@@ -56,7 +56,7 @@ const isOlder = (a: Write, b: Write) =>
  *   new write. A node that lacks a timestamp is exempt, because it is ahead of
  *   at most the earlier writes that its peers have.
  */
-export class TxnInvariant implements Invariant<Versions> {
+export class TxnInvariant implements Invariant<RevealedVersions> {
   readonly #copies = new Map<string, Copy>();
   /**
    * The keys that each transaction wrote, indexed by the transaction's time and
@@ -67,7 +67,7 @@ export class TxnInvariant implements Invariant<Versions> {
   readonly #accepted = new Map<string, number>();
   readonly #nodes = new Set<string>();
 
-  revealed(id: string, versions: Versions): void {
+  revealed(id: string, versions: RevealedVersions): void {
     this.#nodes.add(id);
     this.#copies.set(id, { versions, writes: new Map(), last: 0 });
   }

@@ -63,14 +63,14 @@ export interface Branch {
  * The way in which a schedule ended. A `redundant` schedule is covered by other
  * runs, and a `truncated` schedule reached the limit on steps.
  */
-export type Ending = "complete" | "redundant" | "truncated";
+export type ScheduleEnding = "complete" | "redundant" | "truncated";
 
 /** The result of one run of an exhaustive search. */
 export interface ExplorationReport {
   readonly schedule: readonly string[];
   /** A description of each step after the warm-up. */
   readonly steps: readonly string[];
-  readonly ending: Ending;
+  readonly ending: ScheduleEnding;
   readonly branches: readonly Branch[];
 }
 
@@ -88,7 +88,7 @@ function areDependent(a: Transition, b: Transition): boolean {
 export class Explorer {
   readonly #branches: Branch[] = [];
   #sleeping: readonly Transition[];
-  #ending: Ending = "complete";
+  #ending: ScheduleEnding = "complete";
   /**
    * The step in progress, and whether other steps were possible in its place.
    */
@@ -103,7 +103,7 @@ export class Explorer {
     this.#sleeping = exploration.sleeping;
   }
 
-  get ending(): Ending {
+  get ending(): ScheduleEnding {
     return this.#ending;
   }
 
@@ -157,7 +157,7 @@ export class Explorer {
     return { schedule, ending: this.#ending, branches: this.#branches };
   }
 
-  #end(ending: Ending): undefined {
+  #end(ending: ScheduleEnding): undefined {
     this.#ending = ending;
     return undefined;
   }

@@ -32,7 +32,7 @@ import { elleFields } from "@glomers/checkers/workloads";
 const ERROR_PREFIX = "MalformedReply: ";
 
 /** The first difference between a transaction and its reply. */
-export interface Mismatch {
+export interface TransactionMismatch {
   /** A description of the correct reply. */
   readonly expected: string;
   /**
@@ -49,7 +49,7 @@ export interface Mismatch {
 export function findMismatch(
   request: unknown,
   reply: unknown,
-): Mismatch | undefined {
+): TransactionMismatch | undefined {
   if (!Array.isArray(request) || !Array.isArray(reply)) return undefined;
   if (request.length !== reply.length) {
     return {

@@ -15,9 +15,9 @@ import {
 } from "@glomers/viewer";
 import {
   momentsOf,
+  type RingTarget,
   shapeOf,
   step,
-  type Target,
 } from "@glomers/viewer/playback";
 import {
   describeExcusedLosses,
@@ -99,7 +99,7 @@ export function Cluster(props: Props) {
   const mood = failure === undefined ? shape.mood : undefined;
   const moments = useMemo(() => momentsOf(run), [run]);
   const describeAction = useCallback(
-    (target: Target) =>
+    (target: RingTarget) =>
       act && availableActions(run, player.time, target)[0]?.label,
     [run, player, act],
   );

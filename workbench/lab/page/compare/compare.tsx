@@ -27,8 +27,8 @@ import {
   spanOf,
 } from "../../run/run_summary.ts";
 import {
-  type Point,
   sweep,
+  type SweepPoint,
   type SweepSetting,
   sweepSettingsFor,
 } from "../../run/sweep.ts";
@@ -163,7 +163,7 @@ function Sweep({ plan, sourceOf }: {
   const settings = sweepSettingsFor(files[main] ?? "");
   const [setting, setSetting] = useState<SweepSetting>(settings[0]);
   const [values, setValues] = useState(settings[0].values);
-  const [points, setPoints] = useState<readonly Point[]>([]);
+  const [points, setPoints] = useState<readonly SweepPoint[]>([]);
   const [state, setState] = useState("");
   const pool = useRef<WorkerPool>();
   useEffect(() => () => pool.current?.close(), []);
@@ -171,7 +171,7 @@ function Sweep({ plan, sourceOf }: {
     pool.current?.close();
     const source = sourceOf(plan);
     const workers = pool.current = new WorkerPool(source);
-    const found: Point[] = [];
+    const found: SweepPoint[] = [];
     setPoints([]);
     setState("Running …");
     try {

@@ -8,13 +8,13 @@
 import { ticks } from "@glomers/viewer/text";
 import { challengesOf, published, targetsOf } from "@glomers/cluster/workloads";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type Point } from "../../run/sweep.ts";
+import { type SweepPoint } from "../../run/sweep.ts";
 
 const [WIDTH, HEIGHT] = [720, 380];
 const [LEFT, RIGHT, TOP, BOTTOM] = [56, 150, 16, 44];
 
 export function Frontier({ points, run, setting }: {
-  readonly points: readonly Point[];
+  readonly points: readonly SweepPoint[];
   readonly run: SimulatedRun;
   readonly setting: string;
 }) {

@@ -6,7 +6,7 @@
 import { useState } from "preact/hooks";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { allStages, exercises } from "@glomers/exercises";
-import { type archive, type Files } from "../../run/project/archive.ts";
+import { type archive, type ArchiveFiles } from "../../run/project/archive.ts";
 import { asExecutable } from "../../run/project/executable.ts";
 import { save } from "../download.ts";
 import { type SavedWork } from "./saved_work.ts";
@@ -16,7 +16,7 @@ const FOLDER = "my-glomers";
 /** The exports of the script that `site/project_script.ts` builds. */
 interface ProjectScript {
   readonly archive: typeof archive;
-  readonly default: Files;
+  readonly default: ArchiveFiles;
 }
 
 /** The number of times that the script could not be loaded. */
@@ -65,7 +65,7 @@ async function loadScript(): Promise<ProjectScript> {
 }
 
 /** Returns the programs that the learner has edited. */
-function answerFiles(work: SavedWork): Files {
+function answerFiles(work: SavedWork): ArchiveFiles {
   const files: Record<string, string> = {};
   for (const exercise of exercises) {
     const file = `${exercise.id}.ts`;

@@ -10,7 +10,7 @@ import { type Claim, lessons } from "@glomers/lessons";
 import { type Catalog } from "../../run/catalog.ts";
 import { parseRoundedTime, splitAtRunList } from "../../run/lesson_text.ts";
 import { addressOfStep, type FoundStep } from "../../run/routes.ts";
-import { claimAddress, type Progress } from "./progress.ts";
+import { claimAddress, type LessonProgress } from "./progress.ts";
 
 interface Props {
   readonly catalog: Catalog;
@@ -20,7 +20,7 @@ interface Props {
    * another run is displayed.
    */
   readonly shown: number;
-  readonly progress: Progress;
+  readonly progress: LessonProgress;
   /** Opens the step with the given address. */
   readonly open: (address: string) => void;
   /** Shows a claim's run, optionally at a given time in ms. */
@@ -214,7 +214,9 @@ function Text({ html, follow }: {
 }
 
 /** Lists all lessons with the learner's progress in each. */
-export function LessonList({ progress }: { readonly progress: Progress }) {
+export function LessonList(
+  { progress }: { readonly progress: LessonProgress },
+) {
   return (
     <main class="contents">
       <h1>Lessons</h1>

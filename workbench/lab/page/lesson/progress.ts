@@ -7,7 +7,7 @@ import { useCallback, useState } from "preact/hooks";
 
 const KEY = "gossip-glomers.lessons";
 
-export interface Progress {
+export interface LessonProgress {
   /**
    * Returns whether the learner has completed the item that `address`
    * identifies. An item is either a lesson step or one of the step's example
@@ -21,7 +21,7 @@ export interface Progress {
 export const claimAddress = (step: string, index: number): string =>
   `${step}#${index}`;
 
-export function useProgress(): Progress {
+export function useProgress(): LessonProgress {
   const [done, setDone] = useState<ReadonlySet<string>>(load);
   const add = useCallback((address: string) => {
     setDone((before) => {

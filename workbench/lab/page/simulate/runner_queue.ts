@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Job, type JobResult } from "../../run/protocol.ts";
+import { type JobResult, type WorkerJob } from "../../run/protocol.ts";
 import { JobCancelled, Runner } from "../worker.ts";
 
 interface QueuedJob {
-  readonly job: Job;
+  readonly job: WorkerJob;
   readonly signal?: AbortSignal;
   readonly resolve: (outcome: JobResult) => void;
   readonly reject: (error: unknown) => void;
@@ -35,7 +35,7 @@ export class RunnerQueue {
    * @throws {JobFailed} if the job fails or times out
    * @throws {JobCancelled} if the job is canceled
    */
-  run(job: Job, signal?: AbortSignal): Promise<JobResult> {
+  run(job: WorkerJob, signal?: AbortSignal): Promise<JobResult> {
     return new Promise((resolve, reject) => {
       this.#queue.push({ job, signal, resolve, reject });
       this.#next();

@@ -17,7 +17,7 @@ import { type LineMarker } from "./line_marker.ts";
 const MAX_FIELDS = 100;
 
 /** A node's variables after one event. */
-export interface NodeState {
+export interface NodeSnapshot {
   readonly node: string;
   /** The virtual time of the event, in ms. */
   readonly time: number;
@@ -34,7 +34,7 @@ export interface StepFacts {
   /** A summary of the request, if the message is a reply. */
   readonly request?: string;
   /** The state of the recipient, or of the sender if no node got the message. */
-  readonly state?: NodeState;
+  readonly state?: NodeSnapshot;
   /** The local variables of the sender and the recipient, if they were recorded. */
   readonly locals?: readonly Locals[];
 }
@@ -156,7 +156,7 @@ export class PathSteps {
       : undefined;
   }
 
-  #stateAfter(moments: readonly Moment[]): NodeState | undefined {
+  #stateAfter(moments: readonly Moment[]): NodeSnapshot | undefined {
     const last = moments.at(-1);
     if (last === undefined) return undefined;
     const { node, time, index } = last;

@@ -18,10 +18,10 @@ import { messageLimit } from "@glomers/search/storms";
 import {
   type ErrorReport,
   internalErrorReport,
-  type Job,
   JobFailed,
   type JobResult,
   type ProgramSource,
+  type WorkerJob,
   workerJob,
 } from "../protocol.ts";
 import { errorMarker, type LineMarker, markerOf } from "./line_marker.ts";
@@ -31,7 +31,7 @@ export interface Workers {
   /** The number of jobs that run in parallel. */
   readonly size: number;
   /** Runs a job. `signal` cancels the job unless it has already started. */
-  run(job: Job, signal?: AbortSignal): Promise<JobResult>;
+  run(job: WorkerJob, signal?: AbortSignal): Promise<JobResult>;
   /** Cancels all running and queued jobs. */
   cancel(): void;
 }
@@ -254,7 +254,7 @@ export class StageCheck {
         // jobs that are still queued unnecessary.
         const reading = new AbortController();
         const verdictOf = async (seedJob: J) => {
-          const job: Job = {
+          const job: WorkerJob = {
             ...workerJob(seedJob, source),
             maxMessages: messageLimit(seedJob.run),
           };

@@ -8,7 +8,7 @@ import { strToU8, type Zippable, zipSync } from "fflate";
 import { projectFileMode } from "@glomers/exercises";
 
 /** The text of each file, keyed by the file's relative path. */
-export type Files = Readonly<Record<string, string>>;
+export type ArchiveFiles = Readonly<Record<string, string>>;
 
 /** ZIP's code for Unix, whose modes are the upper 16 bits of the attributes. */
 const UNIX = 3;
@@ -16,7 +16,7 @@ const UNIX = 3;
 const REGULAR_FILE = 0o100000;
 
 /** Returns an archive of one folder, in which the programs are executable. */
-export function archive(folder: string, files: Files): Blob {
+export function archive(folder: string, files: ArchiveFiles): Blob {
   const entries: Zippable = {};
   for (const [name, text] of Object.entries(files)) {
     const attrs = (REGULAR_FILE | projectFileMode(text)) << 16;

@@ -2,13 +2,16 @@
 import assert from "node:assert/strict";
 import { messagingCalls } from "@glomers/exercises/service-calls";
 import { TRIES_ALL } from "@glomers/test-support";
-import { type Language, type Option } from "../../language/protocol.ts";
+import {
+  type CompletionOption,
+  type LanguageQueries,
+} from "../../language/protocol.ts";
 import { catalog } from "../../site/lab_page.ts";
 import { languageScript } from "../../site/language_script.ts";
 
-let loading: Promise<Language> | undefined;
+let loading: Promise<LanguageQueries> | undefined;
 
-async function load(): Promise<Language> {
+async function load(): Promise<LanguageQueries> {
   const { LanguageService } = await import("../../language/service.ts");
   const libraries = (await languageScript())
     .matchAll(/^export const \w+Library = ([^\n]*);$/gm)
@@ -16,7 +19,7 @@ async function load(): Promise<Language> {
   return new LanguageService(Object.assign({}, ...libraries));
 }
 
-function test(name: string, check: (language: Language) => void): void {
+function test(name: string, check: (language: LanguageQueries) => void): void {
   Deno.test(`language: ${name}`, { ignore: !TRIES_ALL }, async () => {
     check(await (loading ??= load()));
   });
@@ -24,7 +27,7 @@ function test(name: string, check: (language: Language) => void): void {
 
 /** Returns the underlined texts in the body of a program. */
 function underlined(
-  language: Language,
+  language: LanguageQueries,
   body: string,
   severity?: string,
 ): string[] {
@@ -124,7 +127,10 @@ test("a library call that nothing waits for gets a warning", (language) => {
 const IMPORT = 'import { type Node } from "glomers";';
 
 /** Returns the completions at the end of a text. */
-const optionsAfter = (language: Language, text: string): readonly Option[] =>
+const optionsAfter = (
+  language: LanguageQueries,
+  text: string,
+): readonly CompletionOption[] =>
   language.completions({ path: "main.ts", text }, text.length)?.options ?? [];
 
 test("a library name is imported only where it is missing", (language) => {

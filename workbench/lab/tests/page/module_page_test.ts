@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { type Page } from "playwright-core";
-import { type Answer, type Job } from "../../run/protocol.ts";
+import { type WorkerJob, type WorkerReply } from "../../run/protocol.ts";
 import { journalLine } from "@glomers/cluster";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
@@ -23,17 +23,17 @@ const NAME = "node.wasm";
 const ids = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +
   "--nemesis kill,pause,partition --nemesis-interval 1 --clock-skew 50";
 
-const jobOf = (flags: string): Job => ({
+const jobOf = (flags: string): WorkerJob => ({
   run: parseRun([...flags.split(" "), "--program", NAME]),
   source: { main: NAME, files: {} },
   want: "hash",
 });
 
-const failureOf = (answer: Answer): string =>
+const failureOf = (answer: WorkerReply): string =>
   answer.kind === "failed" ? answer.failure.message : JSON.stringify(answer);
 
 /** Runs a job in Deno and returns the hash of its journal. */
-async function hashInDeno({ run }: Job, module: WebAssembly.Module) {
+async function hashInDeno({ run }: WorkerJob, module: WebAssembly.Module) {
   const sha = createHash("sha256");
   const { valid, explanation } = await simulate(run, module, {
     onMessage: (event) => sha.update(journalLine(event)),

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { type Job, type LogLine } from "../../run/protocol.ts";
+import { type LogLine, type WorkerJob } from "../../run/protocol.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { perform, testRun } from "@glomers/test-support/browser";
 
@@ -11,7 +11,10 @@ const flags = "-w echo --node-count 2 --time-limit 1 --seed origins";
 const main = "mine/x.ts";
 
 /** Returns a job whose program runs `setup` on line 2. */
-const jobWith = (setup: string, options: Partial<Job> = {}): Job => ({
+const jobWith = (
+  setup: string,
+  options: Partial<WorkerJob> = {},
+): WorkerJob => ({
   run: parseRun([...flags.split(" "), "--program", main]),
   source: {
     main,
@@ -26,7 +29,7 @@ const jobWith = (setup: string, options: Partial<Job> = {}): Job => ({
   ...options,
 });
 
-async function outcomeOf(page: Page, job: Job) {
+async function outcomeOf(page: Page, job: WorkerJob) {
   const answer = await perform(page, job);
   assert.ok(answer.kind === "done", JSON.stringify(answer));
   return answer.outcome;

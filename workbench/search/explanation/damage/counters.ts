@@ -4,7 +4,7 @@
  * @module
  */
 import { type Finding } from "@glomers/checkers/findings";
-import { type Call, type Ledger } from "./ledger.ts";
+import { type ClientCall, type Ledger } from "./ledger.ts";
 import {
   callName,
   type DamagingStep,
@@ -26,7 +26,7 @@ function countOf(value: unknown): number {
 /** @param cited the calls that the finding cites */
 export function traceCounter(
   { type, subject }: Finding,
-  cited: readonly Call[],
+  cited: readonly ClientCall[],
   ledger: Ledger,
 ): DamagingStep | undefined {
   const reader = cited.findLast(({ reply }) =>

@@ -12,14 +12,14 @@ import { type MessageIndex } from "../message_index.ts";
 import { type Moment } from "../moments.ts";
 import { type Symptom } from "../symptom.ts";
 import { traceCounter } from "./counters.ts";
-import { type Call, Ledger } from "./ledger.ts";
+import { type ClientCall, Ledger } from "./ledger.ts";
 import { traceLog } from "./logs.ts";
 import { traceRegister } from "./registers.ts";
 import { type DamagingStep } from "./steps.ts";
 
 type Tracer = (
   finding: Finding,
-  cited: readonly Call[],
+  cited: readonly ClientCall[],
   ledger: Ledger,
 ) => DamagingStep | undefined;
 

@@ -18,7 +18,7 @@ const SERVICES = ["lin-kv", "seq-kv"];
 export type Delivery = Moment & { readonly message: RecordedMessage };
 
 /** A client's request. */
-export interface Call {
+export interface ClientCall {
   readonly arrival: Delivery;
   readonly request: Fields;
   /** The moment in which the node replied. */
@@ -28,7 +28,7 @@ export interface Call {
 }
 
 /** A request to a service, with the latest value before and after it. */
-export interface Access {
+export interface ServiceAccess {
   readonly moment: Delivery;
   /** A name for the key, such as `key "c" of seq-kv`. */
   readonly place: string;
@@ -37,7 +37,7 @@ export interface Access {
   /** The moment in which the node received the reply. */
   readonly answer?: Moment;
   /** The write that stored `before`. */
-  readonly previous?: Access;
+  readonly previous?: ServiceAccess;
   readonly before: unknown;
   readonly after: unknown;
 }
@@ -47,14 +47,14 @@ export const has = (data: unknown, value: unknown): boolean =>
   stringifyJson(data ?? null).split(/\D+/).includes(`${value}`);
 
 export class Ledger {
-  readonly calls: Call[] = [];
+  readonly calls: ClientCall[] = [];
   /** The messages between nodes. */
   readonly transfers: Delivery[] = [];
-  readonly reads: Access[] = [];
-  readonly writes: Access[] = [];
+  readonly reads: ServiceAccess[] = [];
+  readonly writes: ServiceAccess[] = [];
   /** The writes to services that were rejected. */
-  readonly failures: Access[] = [];
-  readonly #latest = new Map<string, Access>();
+  readonly failures: ServiceAccess[] = [];
+  readonly #latest = new Map<string, ServiceAccess>();
 
   constructor(readonly index: MessageIndex) {
     const isDelivery = (moment: Moment): moment is Delivery =>
@@ -127,7 +127,9 @@ export class Ledger {
   }
 
   /** Returns the read whose outdated result a node answered with a plain write. */
-  basisOf({ moment, place, request, before }: Access): Access | undefined {
+  basisOf(
+    { moment, place, request, before }: ServiceAccess,
+  ): ServiceAccess | undefined {
     if (request.type !== "write") return undefined;
     const origin = this.index.originOf(moment.message);
     return this.reads.find((read) =>
@@ -138,9 +140,9 @@ export class Ledger {
 
   /** Selects the accesses that a node began and completed while a call was open. */
   during(
-    { arrival, end = arrival }: Call,
-    accesses: readonly Access[],
-  ): Access[] {
+    { arrival, end = arrival }: ClientCall,
+    accesses: readonly ServiceAccess[],
+  ): ServiceAccess[] {
     return accesses.filter(({ moment: { message }, answer }) =>
       message.src === arrival.node &&
       (this.index.originOf(message)?.index ?? 0) >= arrival.index &&

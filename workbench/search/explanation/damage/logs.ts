@@ -6,7 +6,7 @@
 import { type Finding } from "@glomers/checkers/findings";
 import { FIRST_PROBE_VALUE } from "@glomers/cluster/workloads";
 import { isObject } from "@glomers/maelstrom/basics";
-import { type Call, has, type Ledger } from "./ledger.ts";
+import { type ClientCall, has, type Ledger } from "./ledger.ts";
 import {
   actorOf,
   callName,
@@ -24,7 +24,7 @@ const at = (data: unknown, key: unknown): unknown =>
   isObject(data) ? data[`${key}`] : undefined;
 
 /** Outside a plain list, a small number could be an offset or a version. */
-const holds = (data: unknown, { request: { msg } }: Call): boolean =>
+const holds = (data: unknown, { request: { msg } }: ClientCall): boolean =>
   Number(msg) >= FIRST_PROBE_VALUE
     ? has(data, msg)
     : Array.isArray(data) && data.includes(msg);
@@ -32,7 +32,7 @@ const holds = (data: unknown, { request: { msg } }: Call): boolean =>
 /** @param cited the calls that the finding cites */
 export function traceLog(
   { type, key, subject }: Finding,
-  cited: readonly Call[],
+  cited: readonly ClientCall[],
   ledger: Ledger,
 ): DamagingStep | undefined {
   if (type.includes("commit")) return undefined;
@@ -63,7 +63,7 @@ export function traceLog(
 }
 
 /** Finds the step because of which no service holds an acknowledged message. */
-function unstored(send: Call, ledger: Ledger): DamagingStep | undefined {
+function unstored(send: ClientCall, ledger: Ledger): DamagingStep | undefined {
   const { msg } = send.request;
   if (ledger.isStored(msg)) return undefined;
   const store = ledger.during(send, ledger.writes).find(({ after }) =>
@@ -89,8 +89,8 @@ function unstored(send: Call, ledger: Ledger): DamagingStep | undefined {
 
 /** Explains a poll that read the key in which a message was, but lacks it. */
 function omitted(
-  send: Call,
-  poll: Call,
+  send: ClientCall,
+  poll: ClientCall,
   ledger: Ledger,
 ): DamagingStep | undefined {
   const { key, msg } = send.request;
@@ -128,7 +128,7 @@ function omitted(
 
 /** Finds the step because of which two sends got the same offset. */
 function sharedOffset(
-  [first, second]: readonly Call[],
+  [first, second]: readonly ClientCall[],
   ledger: Ledger,
 ): DamagingStep | undefined {
   const offset = Number(first.reply?.offset);
@@ -167,7 +167,7 @@ function sharedOffset(
 }
 
 /** Describes a reply whose offsets contradict its own request. */
-function wrongPoll(call: Call): DamagingStep | undefined {
+function wrongPoll(call: ClientCall): DamagingStep | undefined {
   for (const [key, entries] of Object.entries(call.reply?.msgs ?? {})) {
     if (!Array.isArray(entries) || !entries.every(Array.isArray)) continue;
     const from = Number(at(call.request.offsets, key));

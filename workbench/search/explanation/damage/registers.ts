@@ -4,17 +4,17 @@
  * @module
  */
 import { type Finding } from "@glomers/checkers/findings";
-import { type Call, type Delivery, has, type Ledger } from "./ledger.ts";
+import { type ClientCall, type Delivery, has, type Ledger } from "./ledger.ts";
 import { actorOf, callName, type DamagingStep, show } from "./steps.ts";
 
 /** A read or a write in a transaction. */
 interface MicroOp {
-  readonly call: Call;
+  readonly call: ClientCall;
   readonly key: unknown;
   readonly value: unknown;
 }
 
-function microOps(calls: readonly Call[], kind: "r" | "w"): MicroOp[] {
+function microOps(calls: readonly ClientCall[], kind: "r" | "w"): MicroOp[] {
   return calls.flatMap((call) => {
     const txn = (kind === "w" ? call.request : call.reply)?.txn;
     if (!Array.isArray(txn) || !txn.every(Array.isArray)) return [];
@@ -27,7 +27,7 @@ function microOps(calls: readonly Call[], kind: "r" | "w"): MicroOp[] {
 /** @param cited the calls that the finding cites */
 export function traceRegister(
   { type, key }: Finding,
-  cited: readonly Call[],
+  cited: readonly ClientCall[],
   ledger: Ledger,
 ): DamagingStep | undefined {
   if (type !== "divergence") return undefined;
@@ -50,7 +50,7 @@ export function traceRegister(
 /** Describes the last lost copy of a write, unless a copy reached the reader. */
 function undelivered(
   { call: writer, key, value }: MicroOp,
-  reader: Call,
+  reader: ClientCall,
   { transfers, index }: Ledger,
 ): DamagingStep | undefined {
   const { node } = reader.arrival;

@@ -6,7 +6,11 @@
  */
 import { stringifyJson, truncate } from "@glomers/common";
 import { nameOf } from "../message_index.ts";
-import { type Access, type Call, type Delivery } from "./ledger.ts";
+import {
+  type ClientCall,
+  type Delivery,
+  type ServiceAccess,
+} from "./ledger.ts";
 
 /** The number of characters of a quoted value. */
 const MAX_VALUE = 48;
@@ -25,7 +29,8 @@ export interface DamagingStep {
 export const show = (value: unknown): string =>
   value === undefined ? "nothing" : truncate(stringifyJson(value), MAX_VALUE);
 
-export const callName = ({ arrival }: Call): string => nameOf(arrival.message);
+export const callName = ({ arrival }: ClientCall): string =>
+  nameOf(arrival.message);
 
 export const actorOf = ({ message }: Delivery): string =>
   `${message.forwarder ?? message.src}'s ${nameOf(message)}`;
@@ -42,7 +47,7 @@ export const followedBy = (
 });
 
 function accessed(
-  { moment, previous }: Access,
+  { moment, previous }: ServiceAccess,
   predicate: string,
   type: string,
 ): DamagingStep {
@@ -50,7 +55,7 @@ function accessed(
   return { moment, text, type, evidence: previous ? [previous.moment] : [] };
 }
 
-export const replaced = (write: Access): DamagingStep =>
+export const replaced = (write: ServiceAccess): DamagingStep =>
   accessed(
     write,
     `replaced ${show(write.before)} with ${
@@ -60,7 +65,10 @@ export const replaced = (write: Access): DamagingStep =>
   );
 
 /** Describes a write that replaced another value than its node had read. */
-export function lostUpdate(write: Access, read: Access): DamagingStep {
+export function lostUpdate(
+  write: ServiceAccess,
+  read: ServiceAccess,
+): DamagingStep {
   const [reader, seen] = [actorOf(read.moment), show(read.reply.value)];
   const remark = read.previous === write.previous
     ? `Before that, ${reader} was stale and found ${seen}.`
@@ -71,7 +79,7 @@ export function lostUpdate(write: Access, read: Access): DamagingStep {
   };
 }
 
-export const staleRead = (read: Access): DamagingStep =>
+export const staleRead = (read: ServiceAccess): DamagingStep =>
   accessed(
     read,
     `was stale: it found ${
@@ -81,7 +89,7 @@ export const staleRead = (read: Access): DamagingStep =>
   );
 
 /** Describes a rejected write whose call was nevertheless acknowledged. */
-export const failed = (write: Access, call: Call): DamagingStep =>
+export const failed = (write: ServiceAccess, call: ClientCall): DamagingStep =>
   followedBy(
     accessed(
       write,
@@ -94,7 +102,7 @@ export const failed = (write: Access, call: Call): DamagingStep =>
 
 /** Describes a call whose handler gave the wrong reply. */
 export const handled = (
-  { arrival }: Call,
+  { arrival }: ClientCall,
   predicate: string,
   ...evidence: Delivery[]
 ): DamagingStep => ({

@@ -4,10 +4,10 @@
  * @module
  */
 import {
+  OPTION_ROLES,
   OPTION_ROWS,
   type OptionKey,
   type OptionRow,
-  ROLES,
   rowsWithRole,
 } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
@@ -24,7 +24,7 @@ export const CHECK_ROWS: readonly OptionRow[] = rowsWithRole("check");
 /** The options that are saved with each of a file's runs. */
 export const SETTING_ROWS: readonly OptionRow[] = OPTION_ROWS.filter((
   { role },
-) => ROLES[role].isSaved && role !== "check");
+) => OPTION_ROLES[role].isSaved && role !== "check");
 
 /** The options that version 1 always recorded. A file that lacks one is damaged. */
 const IN_VERSION_1: readonly OptionKey[] = [

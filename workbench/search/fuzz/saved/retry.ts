@@ -23,7 +23,7 @@ const TURN = 16;
 const TIME_TOLERANCE = 0.01;
 
 /** The attempts to make one saved failure occur again. */
-export class Retry {
+export class FailureRetry {
   runs = 0;
   /** The number of runs that were checked completely and had no anomaly. */
   validRuns = 0;
@@ -98,10 +98,10 @@ function countMisses({ run }: SeedJob, { script }: Verdict): number {
 
 /** Lets the retries take turns, and yields one of them after each of its runs. */
 export async function* takeTurns(
-  retries: readonly Retry[],
+  retries: readonly FailureRetry[],
   seeds: Seeds,
   mayContinue: () => boolean,
-): AsyncGenerator<Retry> {
+): AsyncGenerator<FailureRetry> {
   do {
     for (const retry of retries) {
       for await (const _ of retry.takeTurn(seeds, mayContinue)) yield retry;

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import {
-  type CheckOptions,
   checkStage,
   seedCount,
   STAGE_SHRINK_RUNS,
+  type StageCheckOptions,
   TRACED_STAGE_SHRINK_RUNS,
 } from "../../exercises/check_stage.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
@@ -21,7 +21,7 @@ const fewSeeds = (id: string): Stage => ({ ...stageNamed(id), seeds: 3 });
 function check(
   stage: Stage,
   program: Program,
-  options: Partial<CheckOptions> = {},
+  options: Partial<StageCheckOptions> = {},
 ): Promise<StageResult> {
   const runner = runnerOf(program);
   return checkStage(stage, { program: "node.ts", runner, ...options });
@@ -183,7 +183,9 @@ Deno.test("checkStage: a language has the same runs and faults on every host", a
     asMaelstrom: { valid: true },
     figures: { msgsPerOp: 0, median: 0, max: 0 },
   } as object as Verdict;
-  async function jobsOf(options: Partial<CheckOptions>): Promise<object[]> {
+  async function jobsOf(
+    options: Partial<StageCheckOptions>,
+  ): Promise<object[]> {
     const seen: object[] = [];
     const runner: Seeds = {
       async *all(jobs) {

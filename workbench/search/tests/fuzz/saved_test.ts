@@ -6,7 +6,7 @@ import {
 } from "../../fuzz/saved/format.ts";
 import { nearbyJob } from "../../fuzz/saved/nearby.ts";
 import { restoreFailure } from "../../fuzz/saved/restore.ts";
-import { Retry } from "../../fuzz/saved/retry.ts";
+import { FailureRetry } from "../../fuzz/saved/retry.ts";
 import { type Seeds } from "../../seeds.ts";
 import { hasFixedSettings, type SearchSpace } from "../../fuzz/search_space.ts";
 
@@ -147,7 +147,7 @@ Deno.test("a replay notices that a step has hit another message", async () => {
     };
     const verdict = { valid: true, kinds: [], messages: 10, script };
     const seeds = { all: () => [[job, verdict]] } as unknown as Seeds;
-    const retry = new Retry([job], space);
+    const retry = new FailureRetry([job], space);
     await Array.fromAsync(retry.takeTurn(seeds, () => true));
     assert.equal(retry.missedSteps, expected);
   }

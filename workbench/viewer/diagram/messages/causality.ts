@@ -9,10 +9,10 @@
  * @module
  */
 import { ARRIVED } from "@glomers/analysis";
-import { type Events, Traffic } from "./traffic.ts";
+import { type Events, LaneTraffic } from "./traffic.ts";
 
 /** A point in the diagram: a lane and a time. */
-export interface Moment {
+export interface LanePoint {
   readonly lane: number;
   readonly time: number;
 }
@@ -31,7 +31,7 @@ export interface Span {
 }
 
 /** Returns the causal future of a point, including the point. */
-export function future(events: Events, { lane, time }: Moment): Highlight {
+export function future(events: Events, { lane, time }: LanePoint): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
   const reachability = new Reachability(events);
   const found = new Uint8Array(count);
@@ -49,7 +49,7 @@ export function future(events: Events, { lane, time }: Moment): Highlight {
 }
 
 /** Returns the causal past of a point, including the point. */
-export function past(events: Events, { lane, time }: Moment): Highlight {
+export function past(events: Events, { lane, time }: LanePoint): Highlight {
   const { messages: { count, sent, ended, fate }, from, to } = events;
   const reachability = new Reachability(events);
   const found = new Uint8Array(count);
@@ -66,7 +66,11 @@ export function past(events: Events, { lane, time }: Moment): Highlight {
 }
 
 /** Returns the union of the past of `start` and the future of `end`. */
-export function cone(events: Events, start: Moment, end: Moment): Highlight {
+export function cone(
+  events: Events,
+  start: LanePoint,
+  end: LanePoint,
+): Highlight {
   const [before, after] = [past(events, start), future(events, end)];
   return {
     messages: before.messages.map((bit, i) => bit | after.messages[i]),
@@ -125,7 +129,7 @@ export class Reachability {
  * `message`.
  */
 export const causeOf = (events: Events, message: number): number | undefined =>
-  Traffic.of(events).receivedBefore(message, 1)[0];
+  LaneTraffic.of(events).receivedBefore(message, 1)[0];
 
 /**
  * Returns the messages that the receiver of `message` sent after receiving it
@@ -135,7 +139,7 @@ export function effectsOf(events: Events, message: number): number[] {
   const { messages: { sent, ended, fate }, to } = events;
   const lane = to[message];
   if (fate[message] !== ARRIVED || lane < 0) return [];
-  const traffic = Traffic.of(events);
+  const traffic = LaneTraffic.of(events);
   const outgoing = traffic.sentBy(lane);
   const effects: number[] = [];
   for (

@@ -5,7 +5,7 @@
  */
 import { ARRIVED, DROPPED_BY_HAND, LOST, UNDER_WAY } from "@glomers/analysis";
 import { type Projection } from "../frame.ts";
-import { type MessageIndex } from "./message_index.ts";
+import { type MessageTimeIndex } from "./message_index.ts";
 
 export interface Line {
   readonly x1: number;
@@ -35,7 +35,7 @@ const SHORTEST = 6;
  * @returns undefined if either end has no lane or both ends share a lane
  */
 export function lineOf(
-  { messages: { sent, ended, fate }, from, to }: MessageIndex,
+  { messages: { sent, ended, fate }, from, to }: MessageTimeIndex,
   { frame: { left, view }, scale, ys, perMs }: Projection,
   i: number,
 ): Line | undefined {

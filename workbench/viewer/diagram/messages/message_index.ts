@@ -20,7 +20,7 @@ export interface VisibleMessages {
   readonly isCrowded: boolean;
 }
 
-export class MessageIndex {
+export class MessageTimeIndex {
   /**
    * The lane of each message's sender and receiver, or -1 if there is no lane.
    */

@@ -6,7 +6,7 @@
 import { causeOf, effectsOf } from "./causality.ts";
 import { exchangeOf } from "./exchange.ts";
 import { type Scene, type Selection } from "../scene.ts";
-import { Traffic } from "./traffic.ts";
+import { LaneTraffic } from "./traffic.ts";
 
 /**
  * Steps along the causal chain. From a message, it steps back to the last
@@ -40,7 +40,7 @@ export function alongLane(
   if (kind !== "message" || events === undefined || events.from[at] < 0) {
     return undefined;
   }
-  const outgoing = Traffic.of(events).sentBy(events.from[at]);
+  const outgoing = LaneTraffic.of(events).sentBy(events.from[at]);
   return message(outgoing[outgoing.indexOf(at) + direction]);
 }
 

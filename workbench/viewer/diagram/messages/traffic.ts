@@ -20,14 +20,14 @@ export interface Events {
   readonly duration: number;
 }
 
-export class Traffic {
-  static readonly #cache = new WeakMap<Events, Traffic>();
+export class LaneTraffic {
+  static readonly #cache = new WeakMap<Events, LaneTraffic>();
 
   /** Returns the cached instance for these events. */
-  static of(events: Events): Traffic {
-    return Traffic.#cache.getOrInsertComputed(
+  static of(events: Events): LaneTraffic {
+    return LaneTraffic.#cache.getOrInsertComputed(
       events,
-      () => new Traffic(events),
+      () => new LaneTraffic(events),
     );
   }
 

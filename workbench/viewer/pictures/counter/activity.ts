@@ -8,15 +8,15 @@ import {
   type StoreRequest,
 } from "@glomers/analysis/queries";
 import { Spans } from "../../diagram/operations/spans.ts";
-import { States } from "../../ring/state.ts";
+import { ClusterStates } from "../../ring/state.ts";
 import { type Operation, ROUNDING, type RunDocument } from "@glomers/analysis";
 import { RevealedReplicas } from "../parts/revealed.ts";
-import { byTime, latestAt, type Timed } from "../parts/timeline.ts";
+import { byTime, latestAt, type TimelineItem } from "../parts/timeline.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 import { isStale } from "./stores.ts";
 
 /** A value at a node, with a label that states how the value is known. */
-export interface Reading {
+export interface CounterReading {
   readonly source: "store" | "revealed" | "client";
   readonly label: string;
   readonly value: string;
@@ -28,12 +28,12 @@ export interface Activity {
   /** The request in progress, such as `add 3`, or the node's condition. */
   readonly status: string;
   readonly isBusy: boolean;
-  readonly reading?: Reading;
+  readonly reading?: CounterReading;
   /** The sum that the node computed and sent, such as `17 + 3 = 20`. */
   readonly calculation?: string;
 }
 
-interface ClientRead extends Timed {
+interface ClientRead extends TimelineItem {
   readonly node?: string;
   readonly value: unknown;
   readonly operation: Operation;
@@ -80,7 +80,7 @@ export class Activities {
       if ((operation.end ?? Infinity) <= time) return;
       pending.getOrInsert(operation.node, []).push(operation);
     });
-    const { nodes } = States.of(this.run).at(time);
+    const { nodes } = ClusterStates.of(this.run).at(time);
     return this.run.nodes.map((node) => {
       const condition = nodes.get(node)?.is ?? "up";
       if (condition === "down") return { node, status: "down", isBusy: false };
@@ -122,7 +122,7 @@ export class Activities {
   }
 
   /** Returns the sum that a node revealed, or else the last one it returned. */
-  #knownSum(node: string, time: number): Reading | undefined {
+  #knownSum(node: string, time: number): CounterReading | undefined {
     if (this.#revealed.covers(node, time)) {
       const totals = this.#revealed.valuesAt(node, time);
       if (totals.every(isCount)) {

@@ -13,7 +13,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { Value } from "../parts/value.tsx";
 import { type Activity } from "./activity.ts";
 import { densityOf, noteSide } from "./arrangement.ts";
-import { type Callout, CounterRun } from "./counter_now.ts";
+import { type CounterCallout, CounterRun } from "./counter_now.ts";
 import { type StoreNow } from "./stores.ts";
 
 interface Props {
@@ -113,7 +113,7 @@ function Store({ store, doomed, layout }: {
   );
 }
 
-export function CalloutText({ callout }: { readonly callout: Callout }) {
+export function CalloutText({ callout }: { readonly callout: CounterCallout }) {
   return (
     <>
       <strong>{callout.title}</strong>
@@ -128,7 +128,7 @@ const TOKEN_CLEARANCE = 1.15;
 /** Returns the position of the lost update: in flight, or in the store. */
 function targetOf(
   { traffic }: CounterRun,
-  { loss: { victim }, phase }: Callout,
+  { loss: { victim }, phase }: CounterCallout,
   layout: Layout,
   time: number,
 ): Point | undefined {
@@ -146,7 +146,7 @@ function targetOf(
 const CALLOUT = { fromCenter: 110, bottom: 92 };
 
 function PlacedCallout({ callout, target, layout }: {
-  readonly callout: Callout;
+  readonly callout: CounterCallout;
   readonly target?: Point;
   readonly layout: Layout;
 }) {

@@ -7,9 +7,9 @@ import { valueText } from "../parts/value_text.ts";
 import { Activities, formatSum } from "./activity.ts";
 import { type LostUpdate, lostUpdatesOf } from "./lost_updates.ts";
 import { type StoredKey, Stores } from "./stores.ts";
-import { Traffic } from "./traffic.ts";
+import { CounterTraffic } from "./traffic.ts";
 
-export interface Callout {
+export interface CounterCallout {
   readonly loss: LostUpdate;
   /** The state of the update that is lost. */
   readonly phase: "pending" | "stored" | "overwritten";
@@ -55,14 +55,14 @@ export class CounterRun {
   }
 
   readonly stores: Stores;
-  readonly traffic: Traffic;
+  readonly traffic: CounterTraffic;
   readonly activities: Activities;
   readonly losses: readonly LostUpdate[];
   readonly #lossByVictim: ReadonlyMap<StoreRequest, LostUpdate>;
 
   private constructor(run: RunDocument) {
     this.stores = new Stores(run);
-    this.traffic = new Traffic(run);
+    this.traffic = new CounterTraffic(run);
     const { keys } = this.stores;
     this.activities = new Activities(run, keys.length > 1);
     this.losses = lostUpdatesOf(run, new Set(keys.map((key) => key.location)));
@@ -75,7 +75,7 @@ export class CounterRun {
    * Returns the lost update that is in progress or has just occurred. If there
    * are several, prefers the one that `finding` describes.
    */
-  calloutAt(time: number, finding?: Finding): Callout | undefined {
+  calloutAt(time: number, finding?: Finding): CounterCallout | undefined {
     const { flight } = this.traffic;
     const current = this.losses.filter(({ victim, overwrite, basis }) => {
       const first = Math.min(
@@ -97,7 +97,7 @@ export class CounterRun {
    * Returns the values of one key around a point in time. Returns undefined if
    * the counter has several keys and none of them loses an update.
    */
-  historyAt(time: number, callout?: Callout): KeyHistory | undefined {
+  historyAt(time: number, callout?: CounterCallout): KeyHistory | undefined {
     const key = this.#keyInFocus(callout);
     if (key === undefined) return undefined;
     const { updates } = key;
@@ -130,7 +130,7 @@ export class CounterRun {
     return { store: key.store, key: key.name, entries, expected };
   }
 
-  #keyInFocus(callout?: Callout): StoredKey | undefined {
+  #keyInFocus(callout?: CounterCallout): StoredKey | undefined {
     const { keys } = this.stores;
     if (keys.length === 1) return keys[0];
     const loss = callout?.loss ?? this.losses.at(-1);
@@ -157,7 +157,7 @@ function tenseOf(
   return { when, tense: "future" };
 }
 
-function calloutOf(loss: LostUpdate, time: number): Callout {
+function calloutOf(loss: LostUpdate, time: number): CounterCallout {
   const { victim, overwrite, basis } = loss;
   const { node } = overwrite;
   const lost = valueText(victim.value);

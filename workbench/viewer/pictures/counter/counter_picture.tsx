@@ -6,7 +6,7 @@
  */
 import { useCallback, useRef } from "preact/hooks";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
-import { type Target } from "../../ring/moment.ts";
+import { type RingTarget } from "../../ring/moment.ts";
 import { Ring } from "../../ring/ring.tsx";
 import { useSize } from "../../ui/canvas.ts";
 import { type WorkloadPictureProps } from "../parts/props.ts";
@@ -41,7 +41,7 @@ export function CounterPicture(props: WorkloadPictureProps) {
     return arrange(run.nodes, stores, width, height);
   }, [run, maxRows]);
   // A partition never separates a node from a service.
-  const describeClick = useCallback((target: Target) => {
+  const describeClick = useCallback((target: RingTarget) => {
     const isToService = target.kind === "link" &&
       target.link.some((end) => run.services.includes(end));
     return isToService ? undefined : ring.describeClick?.(target);

@@ -6,10 +6,10 @@ import {
   type StoreRequest,
 } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
-import { countUntil, latestAt, type Timed } from "../parts/timeline.ts";
+import { countUntil, latestAt, type TimelineItem } from "../parts/timeline.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 
-interface Update extends Timed {
+interface Update extends TimelineItem {
   readonly executed: StoreRequest;
 }
 

@@ -1,14 +1,14 @@
 /** The links and messages among the nodes and stores of a counter. @module */
-import { JournalView, type Message } from "@glomers/analysis/queries";
+import { type JournalMessage, JournalView } from "@glomers/analysis/queries";
 import { Flights, medianLatency } from "../../ring/flights.ts";
 import {
   type LinkNow,
   MAX_DETAILED_NODES,
   type MessageNow,
-  type Moment,
+  type RingSnapshot,
 } from "../../ring/moment.ts";
 import { Recorded } from "../../ring/recorded.ts";
-import { linkKey, States } from "../../ring/state.ts";
+import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { payloadOf, tokenText } from "../../ring/token_text.ts";
 import { isClient, type RunDocument } from "@glomers/analysis";
 import { keyText } from "../parts/value_text.ts";
@@ -18,7 +18,7 @@ type Link = LinkNow["between"];
 /** The minimum time for which a message is visible, relative to the latency. */
 const LINGER = 0.9;
 
-export class Traffic {
+export class CounterTraffic {
   /** The usual time for which a message is shown in flight, in ms. */
   readonly flight: number;
   /** The links that are always drawn, by {@linkcode linkKey}. */
@@ -42,9 +42,9 @@ export class Traffic {
    *
    * @param marked the position of a message to highlight
    */
-  at(time: number, hasCaptions: boolean, marked?: number): Moment {
+  at(time: number, hasCaptions: boolean, marked?: number): RingSnapshot {
     const { run } = this;
-    const state = States.of(run).at(time);
+    const state = ClusterStates.of(run).at(time);
     const journal = JournalView.of(run).messages;
     const flights = run.messages === undefined
       ? []
@@ -79,7 +79,7 @@ export class Traffic {
   }
 
   #labelOf(
-    { from, to, type, text, body }: Message,
+    { from, to, type, text, body }: JournalMessage,
   ): Pick<MessageNow, "token" | "caption" | "isQuestion"> {
     const { services } = this.run;
     const token = tokenText(payloadOf(text));

@@ -12,8 +12,8 @@ import {
 } from "../../ring/state.ts";
 import { sidesOf } from "@glomers/analysis";
 import {
-  type Callout,
   type EntryState,
+  type LogCallout,
   type LogsNow,
   type NodeLog,
   type ShownEntry,
@@ -33,7 +33,7 @@ interface Column {
   readonly term?: number;
 }
 
-export interface Cell {
+export interface LogCell {
   readonly state: EntryState | "empty" | "compacted";
   readonly entry?: ShownEntry;
   /**
@@ -45,12 +45,12 @@ export interface Cell {
   readonly isMarked: boolean;
 }
 
-export interface Row
+export interface FrameRow
   extends Pick<NodeLog, "node" | "role" | "isLeader" | "term"> {
   readonly status: NodeState["is"];
   /** Whether a partition separates this row from the previous row. */
   readonly isAfterPartition: boolean;
-  readonly cells: readonly Cell[];
+  readonly cells: readonly LogCell[];
   /** The row's last index or offset, if it is outside the visible columns. */
   readonly endsAt?: string;
 }
@@ -61,10 +61,10 @@ interface TermSpan {
   length: number;
 }
 
-export interface Frame {
+export interface LogFrame {
   readonly columns: readonly Column[];
   readonly terms: readonly TermSpan[];
-  readonly rows: readonly Row[];
+  readonly rows: readonly FrameRow[];
   /** The number of nodes for which there is no room. */
   readonly omitted: number;
   /** Whether links are partitioned in a way that the rows cannot show. */
@@ -75,7 +75,7 @@ export function frameOf(
   now: LogsNow,
   cluster: ClusterState,
   capacity: Capacity,
-): Frame {
+): LogFrame {
   const columns = columnsOf(now, capacity.columns);
   const sides = sidesIn(now.logs.map(({ node }) => node), cluster);
   const sideOf = ({ node }: NodeLog) =>
@@ -85,7 +85,7 @@ export function frameOf(
   const isMixed = columns.map(({ position, term }) =>
     shown.some((log) => (log.at(position)?.term ?? term) !== term)
   );
-  const rows = shown.map((log, i): Row => {
+  const rows = shown.map((log, i): FrameRow => {
     const { node, role, isLeader, term } = log;
     const last = log.end - 1;
     const isEndVisible = columns.some(({ position }) => position === last);
@@ -132,8 +132,8 @@ function cellOf(
   log: NodeLog,
   position: number,
   showsTerm: boolean,
-  callout: Callout | undefined,
-): Cell {
+  callout: LogCallout | undefined,
+): LogCell {
   const entry = log.at(position);
   const isMarked = callout?.node === log.node && callout.position === position;
   const absent = position < log.first ? "compacted" : "empty";

@@ -1,7 +1,7 @@
 /** Finds the message of a Kafka key that the picture points out. @module */
 import { type Finding, plain } from "@glomers/checkers/findings";
 import { entryOf, type KeyCopies, type Sighting } from "./kafka_copies.ts";
-import { type Callout } from "./logs_now.ts";
+import { type LogCallout } from "./logs_now.ts";
 
 /** A sighting that contradicts one that is earlier in time or in the log. */
 export interface Clash {
@@ -41,7 +41,7 @@ export function findClashes(sightings: readonly Sighting[]): Clash[] {
 export function describeClash(
   { type, earlier, later }: Clash,
   { offsetAt, isRevealed }: KeyCopies,
-): Callout {
+): LogCallout {
   const { node, position, entry } = later;
   const offset = offsetAt(position);
   if (type === "duplicate") {
@@ -91,7 +91,7 @@ export function describeSubject(
   sightings: readonly Sighting[],
   { offsetAt }: KeyCopies,
   time: number,
-): Callout | undefined {
+): LogCallout | undefined {
   const { type, subject, steps, headline } = finding;
   if (subject === undefined || type === "duplicate") return undefined;
   if (steps.some(({ at }) => at > time)) return undefined;

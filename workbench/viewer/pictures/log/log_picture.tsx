@@ -8,12 +8,12 @@ import { counted } from "@glomers/common";
 import { type Player } from "../../playback/player.ts";
 import { usePlayhead } from "../../playback/playhead_now.ts";
 import { clamp } from "../../ring/layout.ts";
-import { type Moment } from "../../ring/moment.ts";
+import { type RingSnapshot } from "../../ring/moment.ts";
 import { Ring, type RingProps } from "../../ring/ring.tsx";
-import { States } from "../../ring/state.ts";
+import { ClusterStates } from "../../ring/state.ts";
 import { type RunDocument } from "@glomers/analysis";
 import { useSize } from "../../ui/canvas.ts";
-import { type Capacity, type Frame, frameOf } from "./frame.ts";
+import { type Capacity, frameOf, type LogFrame } from "./frame.ts";
 import { LogTable } from "./log_table.tsx";
 import { type LogsNow, type LogSource } from "./logs_now.ts";
 
@@ -53,7 +53,7 @@ export function LogPicture({ run, player, source, ring }: LogPictureProps) {
   const now = source(time);
   const hasRing = width >= MIN_WIDTH_WITH_RING;
   const capacity = capacityOf(width, hasRing);
-  const frame = frameOf(now, States.of(run).at(time), capacity);
+  const frame = frameOf(now, ClusterStates.of(run).at(time), capacity);
   // The ring is redrawn for every frame. It reuses the logs of the last render,
   // because comparing the logs that often would slow down playback.
   const latest = useRef(now);
@@ -98,7 +98,7 @@ function ringTitleOf(
   return term === undefined ? role : `${role}, term ${term}`;
 }
 
-function withLeaders(moment: Moment, { logs }: LogsNow): Moment {
+function withLeaders(moment: RingSnapshot, { logs }: LogsNow): RingSnapshot {
   const nodes = moment.nodes.map((node, i) => {
     const text = node.is === "up" ? ringTitleOf(logs[i]) : undefined;
     const role = text === undefined
@@ -111,7 +111,7 @@ function withLeaders(moment: Moment, { logs }: LogsNow): Moment {
 
 interface PartProps {
   readonly now: LogsNow;
-  readonly frame: Frame;
+  readonly frame: LogFrame;
 }
 
 /** Renders the callout, with a line that leads to its column. */

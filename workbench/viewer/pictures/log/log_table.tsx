@@ -5,12 +5,12 @@
  * @module
  */
 import { type ComponentChildren, Fragment } from "preact";
-import { type Cell, type Frame, type Row } from "./frame.ts";
+import { type FrameRow, type LogCell, type LogFrame } from "./frame.ts";
 import { type LogsNow } from "./logs_now.ts";
 
 interface Props {
   readonly now: LogsNow;
-  readonly frame: Frame;
+  readonly frame: LogFrame;
   /** Renders a node's name, which may be a button. */
   readonly nameOf: (node: string) => ComponentChildren;
 }
@@ -85,7 +85,7 @@ export function LogTable({ now, frame, nameOf }: Props) {
 }
 
 function Role(
-  { row: { status, role, isLeader, term } }: { readonly row: Row },
+  { row: { status, role, isLeader, term } }: { readonly row: FrameRow },
 ) {
   if (status === "down") return <small class="log-status">Killed</small>;
   if (status === "paused") return <small class="log-status">Paused</small>;
@@ -102,14 +102,14 @@ function Role(
 /**
  * States where a log ends, if none of its entries are in the visible columns.
  */
-function End({ row, unit }: { readonly row: Row; readonly unit: string }) {
+function End({ row, unit }: { readonly row: FrameRow; readonly unit: string }) {
   return row.cells.every(({ state }) => state === "empty") && (
     <span class="log-end" role="cell">ends at {unit} {row.endsAt}</span>
   );
 }
 
 function Entry({ cell, legend }: {
-  readonly cell: Cell;
+  readonly cell: LogCell;
   readonly legend: LogsNow["legend"];
 }) {
   const { state, entry, showsTerm, isMarked } = cell;

@@ -37,7 +37,7 @@ export interface NodeLog {
 }
 
 /** The one problem that the picture points out. */
-export interface Callout {
+export interface LogCallout {
   readonly type: "diverged" | "lost" | "conflict" | "duplicate" | "finding";
   readonly node: string;
   readonly position: number;
@@ -56,7 +56,7 @@ export interface LogsNow {
   readonly reference?: NodeLog;
   /** The last committed position. */
   readonly commit?: number;
-  readonly callout?: Callout;
+  readonly callout?: LogCallout;
   /** A statement of what the rows show and where the data comes from. */
   readonly caption: string;
   readonly legend: Readonly<Record<EntryState, string>>;

@@ -6,10 +6,10 @@
  */
 import { type RunDocument } from "@glomers/analysis";
 import { type LogChange, type LogEntry } from "@glomers/cluster";
-import { States } from "../../ring/state.ts";
+import { ClusterStates } from "../../ring/state.ts";
 import {
-  type Callout,
   type EntryState,
+  type LogCallout,
   type LogsNow,
   type NodeLog,
 } from "./logs_now.ts";
@@ -85,7 +85,7 @@ export class ReplicatedLogs {
     );
     const isPast = (change: LogChange) => change.time <= time;
     const leaderTerm = this.#elections.findLast(isPast)?.term ?? 0;
-    const { nodes } = States.of(this.run).at(time);
+    const { nodes } = ClusterStates.of(this.run).at(time);
     const leads = ({ node, role, term = leaderTerm }: LogState) =>
       role === "leader" && term >= leaderTerm && nodes.get(node)?.is !== "down";
     const reference = states.find(leads) ?? mostUpToDate(states);
@@ -149,7 +149,7 @@ export class ReplicatedLogs {
     reference: LogState,
     isLeader: boolean,
     time: number,
-  ): Callout | undefined {
+  ): LogCallout | undefined {
     const from = Math.min(...states.map(({ first }) => first));
     const end = Math.max(...states.map(({ end }) => end));
     // The loop includes `end`, where a lost entry may have had no replacement.
@@ -165,7 +165,7 @@ export class ReplicatedLogs {
     states: readonly LogState[],
     index: number,
     time: number,
-  ): Callout | undefined {
+  ): LogCallout | undefined {
     const mayHold = (state: LogState, entry: LogEntry): boolean => {
       const held = state.at(index)?.entry;
       return held === undefined
@@ -197,7 +197,7 @@ function findDivergence(
   reference: LogState,
   isLeader: boolean,
   index: number,
-): Callout | undefined {
+): LogCallout | undefined {
   // If the reference log lacks the index, compare the other logs.
   const holders = [reference, ...states].flatMap((state) => {
     const entry = state.at(index)?.entry;
@@ -228,7 +228,7 @@ function findDivergence(
 /** Returns the legend's text for the entries that are marked as wrong. */
 function describeWrong(
   reference: NodeLog | undefined,
-  callout: Callout | undefined,
+  callout: LogCallout | undefined,
 ): string {
   if (callout?.type === "lost") return "Lost or conflicting entry";
   return reference?.isLeader

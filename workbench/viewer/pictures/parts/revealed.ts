@@ -1,12 +1,12 @@
 /** Looks up the keys and values that nodes revealed. @module */
 import { type RunDocument } from "@glomers/analysis";
-import { latestAt, type Timed } from "./timeline.ts";
+import { latestAt, type TimelineItem } from "./timeline.ts";
 
-interface Version extends Timed {
+interface Version extends TimelineItem {
   readonly value: unknown;
 }
 
-interface Incarnation extends Timed {
+interface Incarnation extends TimelineItem {
   /** The versions of each key, by the key's JSON. */
   readonly keys: Map<string, Version[]>;
 }

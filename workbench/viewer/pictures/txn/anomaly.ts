@@ -11,14 +11,14 @@ import {
   type RunDocument,
 } from "@glomers/analysis";
 import {
-  type Edge,
+  type AnomalyStory,
+  type ShownEdge,
+  type ShownTransaction,
   storiesOf,
-  type Story,
-  type Transaction,
 } from "../../workloads/transactions/transactions.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 
-export interface Anomaly extends Story {
+export interface PicturedAnomaly extends AnomalyStory {
   /** Whether the finding's proof involves more than this cycle. */
   readonly isPartial: boolean;
   /** The keys that are involved. */
@@ -39,7 +39,7 @@ const EDGE_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Defines the kinds of the given edges, such as `rw: read-write…`. */
-export function edgeLegend(edges: readonly Edge[]): string {
+export function edgeLegend(edges: readonly ShownEdge[]): string {
   const kinds = new Set(edges.map(({ kind }) => kind));
   return [...kinds].filter((kind) => Object.hasOwn(EDGE_NAMES, kind))
     .map((kind) => `${kind}: ${EDGE_NAMES[kind]}.`).join(" ");
@@ -52,12 +52,12 @@ export function edgeLegend(edges: readonly Edge[]): string {
 export function anomalyOf(
   run: RunDocument,
   finding: Finding | undefined,
-): Anomaly | undefined {
+): PicturedAnomaly | undefined {
   if (finding === undefined) return undefined;
   const involved = new Set(
     finding.operations.map((index) => operationPosition(run, index)),
   );
-  const overlap = ({ transactions }: Story): number =>
+  const overlap = ({ transactions }: AnomalyStory): number =>
     transactions.filter(({ operation }) => involved.has(operation)).length;
   const [best] = run.evidence.flatMap((evidence) =>
     storiesOf({ ...run, evidence: [evidence] })
@@ -106,9 +106,9 @@ function reasonOf(
 }
 
 function detailsOf(
-  { transactions, edges }: Story,
+  { transactions, edges }: AnomalyStory,
   evidence: Evidence,
-): Pick<Anomaly, "keys" | "staleReads" | "edges"> {
+): Pick<PicturedAnomaly, "keys" | "staleReads" | "edges"> {
   if (evidence.kind !== "cycle") {
     const keys = evidence.key === undefined ? [] : [evidence.key];
     return { keys, staleReads: new Set(), edges };
@@ -133,14 +133,14 @@ function detailsOf(
   };
 }
 
-export type Progress =
+export type AnomalyProgress =
   | "not started"
   | "running"
   | "committed"
   | "aborted"
   | "indeterminate";
 
-const OUTCOMES: Readonly<Record<Operation["type"], Progress>> = {
+const OUTCOMES: Readonly<Record<Operation["type"], AnomalyProgress>> = {
   ok: "committed",
   fail: "aborted",
   info: "indeterminate",
@@ -150,9 +150,9 @@ const OUTCOMES: Readonly<Record<Operation["type"], Progress>> = {
 /** Returns a transaction's state at a point in time. */
 export function progressAt(
   run: RunDocument,
-  { operation }: Transaction,
+  { operation }: ShownTransaction,
   time: number,
-): Progress {
+): AnomalyProgress {
   const { start, end = Infinity, type } = run.operations[operation];
   if (time + ROUNDING < start) return "not started";
   return time + ROUNDING < end ? "running" : OUTCOMES[type];

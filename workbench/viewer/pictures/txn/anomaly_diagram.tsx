@@ -7,19 +7,19 @@
 import { Fragment } from "preact";
 import { type RunDocument } from "@glomers/analysis";
 import {
-  type Edge,
-  type MicroOperation,
   shortened,
-  type Transaction,
+  type ShownEdge,
+  type ShownMicroOperation,
+  type ShownTransaction,
 } from "../../workloads/transactions/transactions.ts";
 import { Value, type ValueStyle } from "../parts/value.tsx";
 import { keyText } from "../parts/value_text.ts";
-import { type Anomaly, edgeLegend, progressAt } from "./anomaly.ts";
+import { edgeLegend, type PicturedAnomaly, progressAt } from "./anomaly.ts";
 import { contentText } from "./replicas.ts";
 
 interface Props {
   readonly run: RunDocument;
-  readonly anomaly: Anomaly;
+  readonly anomaly: PicturedAnomaly;
   readonly time: number;
 }
 
@@ -87,8 +87,8 @@ export function AnomalyDiagram(props: Props & { readonly width: number }) {
 }
 
 function Arrow({ edge: { from, to, kind, why }, transactions }: {
-  readonly edge: Edge;
-  readonly transactions: readonly Transaction[];
+  readonly edge: ShownEdge;
+  readonly transactions: readonly ShownTransaction[];
 }) {
   return (
     <div class="txn-edge" data-edge={kind} data-returns={to === 0 || undefined}>
@@ -105,12 +105,12 @@ function Arrow({ edge: { from, to, kind, why }, transactions }: {
   );
 }
 
-function Card(props: Props & { readonly transaction: Transaction }) {
+function Card(props: Props & { readonly transaction: ShownTransaction }) {
   const { run, anomaly, time, transaction } = props;
   const { node, type } = run.operations[transaction.operation];
   const progress = progressAt(run, transaction, time);
   const { shown, omitted } = shortened(transaction.micros, MAX_MICROS);
-  const styleOf = ({ source, isAtIssue }: MicroOperation): ValueStyle => {
+  const styleOf = ({ source, isAtIssue }: ShownMicroOperation): ValueStyle => {
     if (anomaly.staleReads.has(source)) return "stale";
     return isAtIssue ? "current" : "plain";
   };

@@ -6,10 +6,15 @@
  */
 import { stringifyJson } from "@glomers/common";
 import { type Operation, type RunDocument } from "@glomers/analysis";
-import { byTime, countUntil, latestAt, type Timed } from "../parts/timeline.ts";
+import {
+  byTime,
+  countUntil,
+  latestAt,
+  type TimelineItem,
+} from "../parts/timeline.ts";
 
 /** The value of a key at the end of a transaction. */
-export interface Observation extends Timed {
+export interface KeyObservation extends TimelineItem {
   readonly value: unknown;
   /**
    * Whether the value is only the end of a list that the client did not read.
@@ -20,13 +25,13 @@ export interface Observation extends Timed {
 }
 
 /** A committed write or append. Its time is that of the acknowledgment. */
-interface Write extends Timed {
+interface Write extends TimelineItem {
   readonly value: unknown;
   readonly start: number;
 }
 
 /** A key, at the time of the first transaction that used it. */
-interface KeyUse extends Timed {
+interface KeyUse extends TimelineItem {
   readonly key: unknown;
 }
 
@@ -36,11 +41,11 @@ type MicroOperation = readonly unknown[];
 /** Returns the string that identifies a key or a value. */
 export const idOf = (value: unknown): string => stringifyJson(value ?? null);
 
-export class Observations {
+export class KeyObservations {
   /** The keys in the order of their first use. */
   readonly #keys: KeyUse[] = [];
   /** The observations by node and key. */
-  readonly #observations = new Map<string, Observation[]>();
+  readonly #observations = new Map<string, KeyObservation[]>();
   readonly #writes = new Map<string, Write[]>();
 
   constructor({ operations }: RunDocument) {
@@ -61,7 +66,7 @@ export class Observations {
   }
 
   /** Returns the value that a client last saw on a node. */
-  at(node: string, key: unknown, time: number): Observation | undefined {
+  at(node: string, key: unknown, time: number): KeyObservation | undefined {
     return latestAt(this.#observations.get(`${node} ${idOf(key)}`), time);
   }
 
@@ -88,7 +93,7 @@ export class Observations {
     const micros = Array.isArray(result)
       ? microsOf(result)
       : microsOf(value).filter(([f]) => f !== "r");
-    const latest = new Map<string, Observation>();
+    const latest = new Map<string, KeyObservation>();
     for (const micro of micros) {
       const [f, key, value] = micro;
       const id = idOf(key);
@@ -110,10 +115,10 @@ function microsOf(transaction: unknown): MicroOperation[] {
 /** @param before the same transaction's previous observation of the key */
 function observe(
   [f, _key, value]: MicroOperation,
-  before: Observation | undefined,
+  before: KeyObservation | undefined,
   start: number,
   time: number,
-): Observation {
+): KeyObservation {
   if (f === "r") {
     const hasWritten = before !== undefined && before.readAt === undefined;
     const readAt = hasWritten ? undefined : start;

@@ -1,12 +1,12 @@
 /** Computes the replicas that the transaction picture shows. @module */
-import { linkKey, States } from "../../ring/state.ts";
+import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { type RunDocument } from "@glomers/analysis";
 import { RevealedReplicas } from "../parts/revealed.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
-import { type Anomaly } from "./anomaly.ts";
-import { idOf, Observations } from "./observations.ts";
+import { type PicturedAnomaly } from "./anomaly.ts";
+import { idOf, KeyObservations } from "./observations.ts";
 
-export interface Cell {
+export interface ReplicaCell {
   readonly key: string;
   /** The value. Absent if no client has used the key on this node yet. */
   readonly value?: string;
@@ -22,16 +22,16 @@ export interface Replica {
   readonly condition: "up" | "down" | "paused";
   /** The nodes from which this node is partitioned, in either direction. */
   readonly unreachable: readonly string[];
-  readonly cells: readonly Cell[];
+  readonly cells: readonly ReplicaCell[];
 }
 
 /** The part of the data that fits in the picture. */
-export interface Selection {
+export interface VisibleData {
   readonly maxNodes: number;
   readonly maxKeys: number;
   /** The keys to show in preference to others. */
   readonly keys: readonly unknown[];
-  readonly anomaly?: Anomaly;
+  readonly anomaly?: PicturedAnomaly;
 }
 
 /** The number of elements at the end of a list that are shown. */
@@ -53,21 +53,21 @@ export class Replicas {
     return Replicas.#cache.getOrInsertComputed(run, () => new Replicas(run));
   }
 
-  readonly #observations: Observations;
+  readonly #observations: KeyObservations;
   readonly #revealed: RevealedReplicas;
 
   private constructor(private readonly run: RunDocument) {
-    this.#observations = new Observations(run);
+    this.#observations = new KeyObservations(run);
     this.#revealed = new RevealedReplicas(run);
   }
 
-  at(time: number, selection: Selection): Replica[] {
-    const { nodes, cuts } = States.of(this.run).at(time);
+  at(time: number, selection: VisibleData): Replica[] {
+    const { nodes, cuts } = ClusterStates.of(this.run).at(time);
     const keys = this.#keysAt(time, selection);
     return this.#nodesOf(selection).map((node) => {
       const condition = nodes.get(node)?.is ?? "up";
       const isRevealed = this.#revealed.covers(node, time);
-      const cells = keys.map((key): Cell => {
+      const cells = keys.map((key): ReplicaCell => {
         if (!isRevealed) return this.#observed(node, key, time, selection);
         // A node that is down has no state in memory.
         return condition === "down"
@@ -87,7 +87,7 @@ export class Replicas {
   }
 
   /** Returns the nodes that fit, preferring those that ran the anomaly. */
-  #nodesOf({ maxNodes, anomaly }: Selection): string[] {
+  #nodesOf({ maxNodes, anomaly }: VisibleData): string[] {
     const { nodes, operations } = this.run;
     const involved = anomaly?.transactions
       .flatMap(({ operation }) => operations[operation].node ?? []) ?? [];
@@ -95,7 +95,7 @@ export class Replicas {
     return nodes.filter((node) => chosen.includes(node));
   }
 
-  #keysAt(time: number, { keys, maxKeys }: Selection): unknown[] {
+  #keysAt(time: number, { keys, maxKeys }: VisibleData): unknown[] {
     const newest = this.#observations.newestKeys(time, maxKeys).reverse();
     const distinct = new Map([...keys, ...newest].map((k) => [idOf(k), k]));
     return [...distinct].slice(0, maxKeys)
@@ -108,8 +108,8 @@ export class Replicas {
     node: string,
     key: unknown,
     time: number,
-    { anomaly }: Selection,
-  ): Cell {
+    { anomaly }: VisibleData,
+  ): ReplicaCell {
     const seen = this.#observations.at(node, key, time);
     if (seen === undefined) return { key: keyText(key), isStale: false };
     const { value, isSuffix, readAt } = seen;
@@ -127,8 +127,8 @@ export class Replicas {
     node: string,
     key: unknown,
     time: number,
-    { anomaly }: Selection,
-  ): Cell {
+    { anomaly }: VisibleData,
+  ): ReplicaCell {
     const valueOn = (replica: string): unknown =>
       this.#revealed.valueAt(replica, idOf(key), time);
     const value = valueOn(node);
@@ -145,7 +145,7 @@ export class Replicas {
 
 /** Returns the transaction that wrote a value or a list's last element. */
 function writerOf(
-  anomaly: Anomaly | undefined,
+  anomaly: PicturedAnomaly | undefined,
   key: unknown,
   value: unknown,
 ): string | undefined {

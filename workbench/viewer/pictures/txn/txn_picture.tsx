@@ -9,7 +9,7 @@ import { useCallback, useMemo, useRef } from "preact/hooks";
 import { counted } from "@glomers/common";
 import { JournalView } from "@glomers/analysis/queries";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
-import { type Moment } from "../../ring/moment.ts";
+import { type RingSnapshot } from "../../ring/moment.ts";
 import { Ring } from "../../ring/ring.tsx";
 import { type RunDocument } from "@glomers/analysis";
 import { useSize } from "../../ui/canvas.ts";
@@ -18,7 +18,7 @@ import { Value, type ValueStyle } from "../parts/value.tsx";
 import { keyText } from "../parts/value_text.ts";
 import { anomalyOf } from "./anomaly.ts";
 import { AnomalyDiagram } from "./anomaly_diagram.tsx";
-import { type Cell, type Replica, Replicas } from "./replicas.ts";
+import { type Replica, type ReplicaCell, Replicas } from "./replicas.ts";
 
 /** The narrowest picture that includes the ring, in pixels. */
 const MIN_WIDTH_WITH_RING = 700;
@@ -28,7 +28,7 @@ const MAX_KEYS = { withAnomaly: 3, alone: 5 };
 const MAX_NAMED_PEERS = 2;
 
 /** Removes the links that carry no message during the whole run. */
-function withUsedLinks(run: RunDocument, moment: Moment): Moment {
+function withUsedLinks(run: RunDocument, moment: RingSnapshot): RingSnapshot {
   const journal = JournalView.of(run);
   if (!journal.isComplete) return moment;
   const links = moment.links.filter(({ between: [a, b] }) =>
@@ -110,7 +110,7 @@ function conditionOf({ condition, unreachable }: Replica): string {
     : `‖ ${unreachable.join(", ")}`;
 }
 
-function styleOf({ isStale, writer }: Cell): ValueStyle {
+function styleOf({ isStale, writer }: ReplicaCell): ValueStyle {
   if (isStale) return "stale";
   return writer === undefined ? "plain" : "current";
 }

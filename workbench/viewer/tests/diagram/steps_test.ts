@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { exchangeOf } from "../../diagram/messages/exchange.ts";
 import { sceneOf } from "../../diagram/scene.ts";
 import { alongChain, alongLane } from "../../diagram/messages/steps.ts";
-import { Traffic } from "../../diagram/messages/traffic.ts";
+import { LaneTraffic } from "../../diagram/messages/traffic.ts";
 import { faultOf, operationOf, runOf } from "@glomers/test-support/runs";
 
 const scene = sceneOf(runOf({
@@ -53,12 +53,12 @@ Deno.test("traffic: received messages are listed latest first and only for the c
   ];
   const { events } = sceneOf(runOf({ rows }));
   assert.ok(events);
-  assert.deepEqual(Traffic.of(events).receivedBefore(3, 5), [0, 1]);
-  assert.deepEqual(Traffic.of(events).receivedBefore(3, 1), [0]);
+  assert.deepEqual(LaneTraffic.of(events).receivedBefore(3, 5), [0, 1]);
+  assert.deepEqual(LaneTraffic.of(events).receivedBefore(3, 1), [0]);
   const killed = sceneOf(runOf({
     rows,
     faults: [faultOf({ kind: "kill", start: 35, nodes: ["n0"] })],
   }));
   assert.ok(killed.events);
-  assert.deepEqual(Traffic.of(killed.events).receivedBefore(4, 5), [2]);
+  assert.deepEqual(LaneTraffic.of(killed.events).receivedBefore(4, 5), [2]);
 });

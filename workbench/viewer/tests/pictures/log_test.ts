@@ -7,11 +7,11 @@ import {
 } from "@glomers/lessons/programs";
 import { kafka, linKv } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
-import { type Frame, frameOf } from "../../pictures/log/frame.ts";
+import { frameOf, type LogFrame } from "../../pictures/log/frame.ts";
 import { findClashes } from "../../pictures/log/kafka_callout.ts";
 import { type LogsNow } from "../../pictures/log/logs_now.ts";
 import { logSourceOf } from "../../pictures/log/source.ts";
-import { States } from "../../ring/state.ts";
+import { ClusterStates } from "../../ring/state.ts";
 import { composeUndiagnosed } from "@glomers/analysis/diagnose";
 import { type Fault, type RunDocument } from "@glomers/analysis";
 import { type LogChange, type LogRecord } from "@glomers/cluster";
@@ -57,9 +57,9 @@ function logsAt(run: RunDocument, time = Infinity): LogsNow {
   return source(time);
 }
 
-function frameAt(run: RunDocument, time: number): Frame {
+function frameAt(run: RunDocument, time: number): LogFrame {
   const capacity = { columns: 5, rows: 5 };
-  return frameOf(logsAt(run, time), States.of(run).at(time), capacity);
+  return frameOf(logsAt(run, time), ClusterStates.of(run).at(time), capacity);
 }
 
 const SYMBOLS = {
@@ -71,7 +71,7 @@ const SYMBOLS = {
 };
 
 /** Returns each row as text, with `!` for the cell of the callout. */
-const drawn = ({ rows }: Frame): string[] =>
+const drawn = ({ rows }: LogFrame): string[] =>
   rows.map(({ node, cells, isAfterPartition }) => {
     const symbols = cells.map(({ state, isMarked }) =>
       isMarked ? "!" : SYMBOLS[state]

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { scaleOf, type Shape, shapeOf } from "../../playback/shape.ts";
+import { scaleOf, type ScrubberShape, shapeOf } from "../../playback/shape.ts";
 import { lostValueRun, operationOf, runOf } from "@glomers/test-support/runs";
 
-const at = ({ steps }: Shape, time: number) =>
+const at = ({ steps }: ScrubberShape, time: number) =>
   steps.findLast(([start]) => start <= time)?.[1];
 
 Deno.test("shape: a lost value counts as missing until the end", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { layoutOf, pointOf } from "../../ring/layout.ts";
 import { targetAt } from "../../ring/target_at.ts";
-import { type Moment } from "../../ring/moment.ts";
+import { type RingSnapshot } from "../../ring/moment.ts";
 
-const momentOf = (count: number): Moment => ({
+const momentOf = (count: number): RingSnapshot => ({
   nodes: Array.from({ length: count }, (_, i) => ({ name: `n${i}`, is: "up" })),
   services: ["lin-kv"],
   links: [{ between: ["n0", "n2"] }],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { arrange } from "../../pictures/counter/arrangement.ts";
 import { arrowheadOf } from "../../ring/draw_message_marks.ts";
 import { layoutOf, pointOf } from "../../ring/layout.ts";
-import { type MessageNow, type Moment } from "../../ring/moment.ts";
+import { type MessageNow, type RingSnapshot } from "../../ring/moment.ts";
 import { boxOf, obstaclesOf, placeMessages } from "../../ring/placement.ts";
 import { targetAt } from "../../ring/target_at.ts";
 import { overlap } from "../../ui/labels.ts";
@@ -10,7 +10,7 @@ import { overlap } from "../../ui/labels.ts";
 const momentOf = (
   nodes: readonly string[],
   messages: readonly Omit<MessageNow, "id">[],
-): Moment => ({
+): RingSnapshot => ({
   nodes: nodes.map((name) => ({ name, is: "up" })),
   services: ["seq-kv"],
   links: [],

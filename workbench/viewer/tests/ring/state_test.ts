@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { linkKey, States } from "../../ring/state.ts";
+import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { type Fault } from "@glomers/analysis";
 import { faultOf, runOf } from "@glomers/test-support/runs";
 
 const stateOf = (faults: Partial<Fault>[], time: number) =>
-  States.of(runOf({ faults: faults.map(faultOf) })).at(time);
+  ClusterStates.of(runOf({ faults: faults.map(faultOf) })).at(time);
 
 const n1 = (faults: Partial<Fault>[], time: number) => {
   const state = stateOf(faults, time).nodes.get("n1");

@@ -6,7 +6,7 @@
  */
 
 /** A period that the axis shows to scale. */
-export interface Segment {
+export interface AxisSegment {
   /** The start of the period, in ms. */
   readonly start: number;
   /** The end of the period, in ms. */
@@ -30,12 +30,12 @@ const MIN_WIDTH = 0.15;
  * Divides an axis into segments that cover all the given times. Returns no
  * segments if there are no times.
  */
-export function brokenAxis(times: readonly number[]): Segment[] {
+export function brokenAxis(times: readonly number[]): AxisSegment[] {
   const periods = busyPeriods(times.toSorted((a, b) => a - b));
   const busy = periods.reduce((sum, { start, end }) => sum + end - start, 0);
   const spare = 1 - BREAK_WIDTH * (periods.length - 1) -
     MIN_WIDTH * periods.length;
-  const segments: Segment[] = [];
+  const segments: AxisSegment[] = [];
   let left = 0;
   for (const { start, end } of periods) {
     const share = busy > 0 ? (end - start) / busy : 1 / periods.length;
@@ -48,7 +48,7 @@ export function brokenAxis(times: readonly number[]): Segment[] {
 
 function busyPeriods(
   sorted: readonly number[],
-): Pick<Segment, "start" | "end">[] {
+): Pick<AxisSegment, "start" | "end">[] {
   const maxIdle = MAX_IDLE * (sorted[sorted.length - 1] - sorted[0]);
   const periods: { start: number; end: number }[] = [];
   for (const time of sorted) {
@@ -64,7 +64,7 @@ function busyPeriods(
  * the axis does not show that time.
  */
 export function positionOn(
-  axis: readonly Segment[],
+  axis: readonly AxisSegment[],
   time: number,
 ): number | undefined {
   const segment = axis.find(({ start, end }) => start <= time && time <= end);

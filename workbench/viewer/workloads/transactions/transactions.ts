@@ -9,7 +9,7 @@ import { type Evidence } from "@glomers/checkers/history";
 import { type RunDocument } from "@glomers/analysis";
 
 /** A micro-operation, such as `append 3 7`. */
-export interface MicroOperation {
+export interface ShownMicroOperation {
   readonly text: string;
   /** The micro-operation as the history records it. */
   readonly source: readonly unknown[];
@@ -21,19 +21,19 @@ export interface MicroOperation {
   readonly isAtIssue: boolean;
 }
 
-export interface Transaction {
+export interface ShownTransaction {
   /** The index of the transaction in `run.operations`. */
   readonly operation: number;
   /** The display name, such as `T1`. */
   readonly name: string;
-  readonly micros: readonly MicroOperation[];
+  readonly micros: readonly ShownMicroOperation[];
 }
 
 /**
  * A dependency between two transactions, which are identified by their indexes
- * in the `Story`.
+ * in the `AnomalyStory`.
  */
-export interface Edge {
+export interface ShownEdge {
   readonly from: number;
   readonly to: number;
   /** The kind of dependency: `ww`, `wr`, `rw`, `process` or `realtime`. */
@@ -42,27 +42,29 @@ export interface Edge {
 }
 
 /** One occurrence of an anomaly. */
-export interface Story {
+export interface AnomalyStory {
   readonly anomaly: string;
   /**
    * The explanation. Absent for a cycle, whose edges have their own
    * explanations.
    */
   readonly why?: string;
-  readonly transactions: readonly Transaction[];
+  readonly transactions: readonly ShownTransaction[];
   /**
    * The edges of the cycle, if the anomaly is a cycle. Each transaction has an
    * edge to the next transaction, and the last has an edge to the first.
    */
-  readonly edges: readonly Edge[];
+  readonly edges: readonly ShownEdge[];
 }
 
 /**
  * Returns the anomalies that have evidence, in the order in which the checker
  * reported them.
  */
-export function storiesOf({ evidence, operations }: RunDocument): Story[] {
-  return evidence.flatMap((item): Story[] => {
+export function storiesOf(
+  { evidence, operations }: RunDocument,
+): AnomalyStory[] {
+  return evidence.flatMap((item): AnomalyStory[] => {
     if (item.kind === "cycle") return [cycle(item, operations)];
     return item.kind === "operations" ? [inTime(item, operations)] : [];
   });
@@ -91,7 +93,7 @@ interface Micro {
 function cycle(
   { anomaly, steps }: Extract<Evidence, { kind: "cycle" }>,
   operations: Operations,
-): Story {
+): AnomalyStory {
   const transactions = steps.map(({ operation }, i) => {
     const before = steps.at(i - 1);
     const predicates = [
@@ -152,7 +154,7 @@ function inTime(
     { kind: "operations" }
   >,
   operations: Operations,
-): Story {
+): AnomalyStory {
   const ofKey: MicroPredicate = (micro) => same(micro.key, key);
   const ofValue: MicroPredicate = (micro) =>
     ofKey(micro) && values.some((value) =>
@@ -161,7 +163,7 @@ function inTime(
     );
   const transactions = at.toSorted((a, b) =>
     operations[a].start - operations[b].start
-  ).map((operation, i): Transaction => {
+  ).map((operation, i): ShownTransaction => {
     const byValue = microsOf(operations[operation], ofValue, values);
     // If no micro-operation contains one of `values`, the missing value is
     // itself the anomaly, so mark every micro-operation on the key.
@@ -179,7 +181,7 @@ function microsOf(
   { value, result, type }: Operations[number],
   isAtIssue: MicroPredicate,
   kept: readonly unknown[],
-): MicroOperation[] {
+): ShownMicroOperation[] {
   const items: unknown = type === "ok" ? result ?? value : value;
   if (!Array.isArray(items)) return [];
   return items.flatMap((item: unknown) => {
@@ -228,7 +230,7 @@ export function list(
  * Shortens a list of micro-operations to `limit` items. Micro-operations that
  * are part of the anomaly are always kept, even if they exceed the limit.
  */
-export function shortened<T extends Pick<MicroOperation, "isAtIssue">>(
+export function shortened<T extends Pick<ShownMicroOperation, "isAtIssue">>(
   micros: readonly T[],
   limit: number,
 ): { readonly shown: readonly T[]; readonly omitted: number } {

@@ -10,12 +10,12 @@ import { counted } from "@glomers/common";
 import { columnsOf, ringOf } from "./cycle_layout.ts";
 import { moment } from "../../ui/scale.ts";
 import {
+  type AnomalyStory,
   kinds,
-  type MicroOperation,
   shortened,
+  type ShownMicroOperation,
+  type ShownTransaction,
   storiesOf,
-  type Story,
-  type Transaction,
 } from "./transactions.ts";
 import { type RunDocument } from "@glomers/analysis";
 import { type Actions, type TabProps } from "../../report/actions.ts";
@@ -65,7 +65,7 @@ function NoAnomalies({ run }: { readonly run: RunDocument }) {
  * Returns a name for each anomaly. Repeated anomalies are numbered, as in `G1a
  * (2)`.
  */
-function namesOf(stories: readonly Story[]): string[] {
+function namesOf(stories: readonly AnomalyStory[]): string[] {
   const counts = new Map<string, number>();
   return stories.map(({ anomaly, transactions, edges }) => {
     const count = (counts.get(anomaly) ?? 0) + 1;
@@ -78,7 +78,7 @@ function namesOf(stories: readonly Story[]): string[] {
 }
 
 interface StoryProps {
-  readonly story: Story;
+  readonly story: AnomalyStory;
   readonly run: RunDocument;
   readonly actions: Actions;
 }
@@ -239,7 +239,7 @@ function Chain({ story, run, actions }: StoryProps) {
   );
 }
 
-const describeMicros = ({ micros }: Transaction) =>
+const describeMicros = ({ micros }: ShownTransaction) =>
   micros.map(({ text }) => text).join(", ");
 
 /**
@@ -271,7 +271,7 @@ function InTime({ story, run, actions }: StoryProps) {
 }
 
 function Box({ transaction, most, run, actions }: {
-  readonly transaction: Transaction;
+  readonly transaction: ShownTransaction;
   readonly most: number;
   readonly run: RunDocument;
   readonly actions: Actions;
@@ -302,7 +302,7 @@ function Box({ transaction, most, run, actions }: {
 }
 
 /** Highlights a micro-operation that is part of an anomaly. */
-function AtIssue({ text, label, token }: MicroOperation) {
+function AtIssue({ text, label, token }: ShownMicroOperation) {
   if (token === undefined) return <strong>{text}</strong>;
   return (
     <strong>

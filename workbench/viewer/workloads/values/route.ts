@@ -264,7 +264,7 @@ export function foldedScale(pieces: readonly TimeRange[]) {
 }
 
 /** A label whose text is centered at the horizontal position `x`, in pixels. */
-export interface Label {
+export interface RouteLabel {
   readonly x: number;
   readonly text: string;
 }
@@ -275,8 +275,8 @@ export const LETTER = 8;
 /**
  * Returns the labels that fit without overlap. Earlier labels have priority.
  */
-export function legible(labels: readonly Label[]): Label[] {
-  const kept: Label[] = [];
+export function legible(labels: readonly RouteLabel[]): RouteLabel[] {
+  const kept: RouteLabel[] = [];
   for (const label of labels) {
     const hasRoom = kept.every(({ x, text }) =>
       Math.abs(x - label.x) >= LETTER * (text.length + label.text.length) / 2

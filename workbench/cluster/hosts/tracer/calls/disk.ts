@@ -12,7 +12,11 @@ import { OPEN } from "../linux/libc.ts";
 import { sharedMappingsOf } from "../linux/mappings.ts";
 import { SYS, type SyscallName } from "../linux/syscalls.ts";
 import { type MirroredFile, type RealFile } from "../mirrored_file.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { ioCalls } from "./io.ts";
 import {
@@ -79,15 +83,15 @@ function delayAfterChange(thread: Thread, { disk, clock }: System): void {
   thread.wait = { until: clock.now + ms * MILLISECOND, isSync: true };
 }
 
-const fsync: Handler = (thread, system) => {
+const fsync: SyscallHandler = (thread, system) => {
   const path = descriptorPath(thread, thread.intArgument(0));
   waitForSync(thread, system, system.disk?.beginSync(path));
 };
 
-const syncAll: Handler = (thread, system) =>
+const syncAll: SyscallHandler = (thread, system) =>
   waitForSync(thread, system, system.disk?.beginFullSync());
 
-const msync: Handler = (thread, system) => {
+const msync: SyscallHandler = (thread, system) => {
   const flags = thread.intArgument(2);
   if ((flags & (MS.SYNC | MS.ASYNC)) !== MS.SYNC) return thread.pass();
   // The kernel checks the arguments, but need not write anything.
@@ -110,7 +114,7 @@ const msync: Handler = (thread, system) => {
   waitForSync(thread, system, () => syncs.forEach((complete) => complete()));
 };
 
-const mmap: Handler = (thread, system) => {
+const mmap: SyscallHandler = (thread, system) => {
   const isSharedFile =
     (thread.intArgument(3) & (MAP.SHARED | MAP.ANONYMOUS)) === MAP.SHARED;
   // A mapping without any access is a reservation, which may become writable.
@@ -135,10 +139,10 @@ interface WriteCall {
   /** The index of the `RWF` flags. */
   readonly flags?: number;
   /** The handler for other files. By default, the kernel executes the call. */
-  readonly otherwise?: Handler;
+  readonly otherwise?: SyscallHandler;
 }
 
-const writing = (call: WriteCall): Handler => (thread, system) => {
+const writing = (call: WriteCall): SyscallHandler => (thread, system) => {
   const { descriptor = 0, otherwise = () => thread.pass() } = call;
   const found = fileOf(thread, system, descriptor);
   if (found === undefined) return otherwise(thread, system);
@@ -178,7 +182,7 @@ function copySize({ disk }: System, path: string, hasNewContent = false): void {
   else file.copySize(real);
 }
 
-const resizing: Handler = (thread, system) => {
+const resizing: SyscallHandler = (thread, system) => {
   const found = fileOf(thread, system);
   if (found === undefined) return thread.pass();
   // The other modes of `fallocate` zero or move parts of the file.
@@ -189,7 +193,7 @@ const resizing: Handler = (thread, system) => {
   delayAfterChange(thread, system);
 };
 
-const truncate: Handler = (thread, system) => {
+const truncate: SyscallHandler = (thread, system) => {
   const result = performWithPaths(thread, system, [[0]]);
   if (result === 0) copySize(system, visiblePath(thread, system, [0]));
   thread.finish(result);
@@ -201,7 +205,7 @@ const opening = (
   name: SyscallName,
   path: PathArgument,
   flagsOf: (thread: Thread) => number,
-): Handler =>
+): SyscallHandler =>
 (thread, system) => {
   const flags = flagsOf(thread);
   if ((flags & (OPEN.CREAT | OPEN.TRUNC | OPEN.DSYNC | O_TMPFILE)) === 0) {
@@ -223,7 +227,7 @@ const opening = (
 
 /** Returns a handler for a call that closes the descriptor in an argument. */
 const closing =
-  (name: SyscallName, argument: number): Handler => (thread, system) => {
+  (name: SyscallName, argument: number): SyscallHandler => (thread, system) => {
     system.disk?.close(descriptorPath(thread, thread.intArgument(argument)));
     ioCalls[name]!(thread, system);
   };
@@ -235,7 +239,7 @@ const closing =
  * @param sources the call's other paths
  */
 const naming =
-  (changed: PathArgument[], ...sources: PathArgument[]): Handler =>
+  (changed: PathArgument[], ...sources: PathArgument[]): SyscallHandler =>
   (thread, system) => {
     const result = performWithPaths(thread, system, [...sources, ...changed]);
     thread.finish(result);
@@ -250,10 +254,10 @@ const naming =
   };
 
 /** The calls that take virtual time even if the node has no disk. */
-export const syncCalls: Handlers = { fsync, fdatasync: fsync };
+export const syncCalls: SyscallHandlers = { fsync, fdatasync: fsync };
 
 /** The handlers that a node with a disk has in addition, or instead. */
-export const diskCalls: Handlers = {
+export const diskCalls: SyscallHandlers = {
   sync: syncAll,
   syncfs: syncAll,
   msync,

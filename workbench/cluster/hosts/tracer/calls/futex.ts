@@ -7,7 +7,7 @@ import { CLOCK } from "../clock.ts";
 import { TracerLimit } from "../linux/libc.ts";
 import { type SharedLocation, sharedLocationOf } from "../linux/mappings.ts";
 import { ERRNO } from "../linux/syscalls.ts";
-import { type Handlers, type System } from "../system.ts";
+import { type SyscallHandlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { deadlineAfter, deadlineAt } from "./blocking.ts";
 
@@ -81,7 +81,7 @@ function wake(
   thread.finish(affected);
 }
 
-export const futexCalls: Handlers = {
+export const futexCalls: SyscallHandlers = {
   futex(thread, system) {
     const operation = thread.intArgument(1);
     const command = operation & FUTEX.COMMAND_MASK;

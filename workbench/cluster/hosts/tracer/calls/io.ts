@@ -7,7 +7,11 @@ import { MICROSECOND } from "../clock.ts";
 import { isNonblocking, linkTarget } from "../linux/file_status.ts";
 import { Block } from "../linux/libc.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Thread, type Wait } from "../thread.ts";
 import {
   deadlineAfter,
@@ -86,7 +90,7 @@ function fillWithRandomBytes(
 }
 
 /** Passes a call that may wake other threads, such as a write to a pipe. */
-const passAndNotify: Handler = (thread, system) => {
+const passAndNotify: SyscallHandler = (thread, system) => {
   system.ioEvents++;
   thread.pass();
 };
@@ -196,7 +200,7 @@ function readStdin(thread: Thread, system: System): void {
   else park(thread, system, { retry, descriptors: () => [fd] });
 }
 
-const read: Handler = (thread, system) => {
+const read: SyscallHandler = (thread, system) => {
   switch (system.streams.kindOf(thread, thread.intArgument(0))) {
     case "stdin":
       return readStdin(thread, system);
@@ -266,7 +270,7 @@ function writeInParts(
   });
 }
 
-const write: Handler = (thread, system) => {
+const write: SyscallHandler = (thread, system) => {
   const fd = thread.intArgument(0);
   const kind = system.streams.kindOf(thread, fd);
   switch (kind) {
@@ -296,7 +300,7 @@ function forget({ process }: Thread, { timers }: System, fd: number): void {
   timers.remove(process, timerfdName(fd));
 }
 
-const closeRange: Handler = (thread, system) => {
+const closeRange: SyscallHandler = (thread, system) => {
   const first = thread.intArgument(0) >>> 0;
   const last = thread.intArgument(1) >>> 0;
   if ((thread.intArgument(2) & CLOSE_RANGE_CLOEXEC) === 0) {
@@ -308,7 +312,7 @@ const closeRange: Handler = (thread, system) => {
 };
 
 /** Returns a handler for a call that closes the descriptor in an argument. */
-const closing = (argument: number): Handler => (thread, system) => {
+const closing = (argument: number): SyscallHandler => (thread, system) => {
   const fd = thread.intArgument(argument);
   const isPlain = thread.process.files.get(fd) === "plain";
   forget(thread, system, fd);
@@ -318,7 +322,8 @@ const closing = (argument: number): Handler => (thread, system) => {
 
 /** Returns a handler for a socket call, whose flags may forbid blocking. */
 const socketCall =
-  (events: number, flagsArgument?: number): Handler => (thread, system) => {
+  (events: number, flagsArgument?: number): SyscallHandler =>
+  (thread, system) => {
     const flags = flagsArgument && thread.intArgument(flagsArgument);
     passWhenReady(thread, system, events, flags);
   };
@@ -328,7 +333,7 @@ const isInternal = (thread: Thread, { streams }: System, fd: number): boolean =>
   INTERNAL_FILE.test(linkTarget(`/proc/${thread.tid}/fd/${fd}`) ?? "") &&
   streams.kindOf(thread, fd) !== "stdin";
 
-export const ioCalls: Handlers = {
+export const ioCalls: SyscallHandlers = {
   read,
   readv: read,
   write,

@@ -9,7 +9,11 @@ import { linkTarget } from "../linux/file_status.ts";
 import { TracerLimit } from "../linux/libc.ts";
 import { decodePath, encodePath } from "../linux/path_bytes.ts";
 import { SYS, type SyscallName } from "../linux/syscalls.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Thread } from "../thread.ts";
 
 const AT_FDCWD = -100;
@@ -111,11 +115,12 @@ export const performWithPaths = (
   performRedirected(thread, system, paths) ?? thread.perform(thread.call);
 
 /** Returns a handler for a call that has paths in the given arguments. */
-const withPaths = (...paths: PathArgument[]): Handler => (thread, system) => {
-  const result = performRedirected(thread, system, paths);
-  if (result === undefined) thread.pass();
-  else thread.finish(result);
-};
+const withPaths =
+  (...paths: PathArgument[]): SyscallHandler => (thread, system) => {
+    const result = performRedirected(thread, system, paths);
+    if (result === undefined) thread.pass();
+    else thread.finish(result);
+  };
 
 /** Replaces the path of the program that an exec is about to start. */
 export function redirectProgram(thread: Thread, system: System): void {
@@ -161,10 +166,12 @@ export function performAtPrivateAddress(
   return true;
 }
 
-const all = (handler: Handler, names: readonly SyscallName[]): Handlers =>
-  Object.fromEntries(names.map((name) => [name, handler]));
+const all = (
+  handler: SyscallHandler,
+  names: readonly SyscallName[],
+): SyscallHandlers => Object.fromEntries(names.map((name) => [name, handler]));
 
-export const pathCalls: Handlers = {
+export const pathCalls: SyscallHandlers = {
   // deno-fmt-ignore
   ...all(withPaths([0]), [
     "access", "chdir", "chmod", "chown", "creat", "getxattr", "lchown",

@@ -8,7 +8,7 @@
  */
 import { MICROSECOND, split } from "../clock.ts";
 import { SYS } from "../linux/syscalls.ts";
-import { type Handlers, type System } from "../system.ts";
+import { type SyscallHandlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import {
   block,
@@ -159,7 +159,7 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
   });
 }
 
-export const pollCalls: Handlers = {
+export const pollCalls: SyscallHandlers = {
   epoll_wait: (thread, system) =>
     epoll(thread, system, deadlineAfterMs(system, thread.intArgument(3))),
   epoll_pwait(thread, system) {

@@ -6,7 +6,11 @@
 import { adaptClockToDotnet } from "../dotnet.ts";
 import { SYS } from "../linux/syscalls.ts";
 import { WAIT } from "../linux/wait.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { block } from "./blocking.ts";
 import { redirectProgram } from "./paths.ts";
@@ -25,14 +29,15 @@ const SI_PID = 16;
 const P_PIDFD = 3;
 
 /** Performs a call whose first two arguments may be virtual IDs. */
-export const withRealIds = (count: 1 | 2): Handler => (thread, { tree }) => {
-  const ids = [0, 1].slice(0, count)
-    .map((i) => tree.realId(thread.intArgument(i)));
-  thread.finish(thread.perform(thread.call, ...ids));
-};
+export const withRealIds =
+  (count: 1 | 2): SyscallHandler => (thread, { tree }) => {
+    const ids = [0, 1].slice(0, count)
+      .map((i) => tree.realId(thread.intArgument(i)));
+    thread.finish(thread.perform(thread.call, ...ids));
+  };
 
 /** Returns a handler for a call with one argument that may be a virtual ID. */
-const withRealIdAt = (index: number): Handler => (thread, { tree }) => {
+const withRealIdAt = (index: number): SyscallHandler => (thread, { tree }) => {
   const id = thread.intArgument(index);
   const realId = tree.realId(id);
   if (realId === id) return thread.pass();
@@ -41,7 +46,7 @@ const withRealIdAt = (index: number): Handler => (thread, { tree }) => {
 };
 
 /** Performs a call that returns a process ID, and may take one. */
-const returningId: Handler = (thread, { tree }) => {
+const returningId: SyscallHandler = (thread, { tree }) => {
   const id = tree.realId(thread.intArgument(0));
   thread.finish(tree.virtualId(thread.perform(thread.call, id)));
 };
@@ -72,13 +77,13 @@ function waitForChild(
   });
 }
 
-const exec: Handler = (thread, system) => {
+const exec: SyscallHandler = (thread, system) => {
   redirectProgram(thread, system);
   if (thread.process.threads.length === 1) thread.pass();
   else system.tree.execAmongThreads(thread);
 };
 
-export const processCalls: Handlers = {
+export const processCalls: SyscallHandlers = {
   getpid: (thread) => thread.finish(thread.process.virtualPid),
   gettid: (thread) => thread.finish(thread.virtualTid),
   getppid(thread) {

@@ -6,7 +6,7 @@
  * @module
  */
 import { ERRNO, SYS } from "../linux/syscalls.ts";
-import { type Handler, type Handlers } from "../system.ts";
+import { type SyscallHandler, type SyscallHandlers } from "../system.ts";
 
 const WRITES: readonly number[] = [
   SYS.write,
@@ -17,13 +17,13 @@ const WRITES: readonly number[] = [
 
 /** Rejects a call that any of some other calls can replace. */
 const replacedBy =
-  (...calls: number[]): Handler => (thread, { rejections }) => {
+  (...calls: number[]): SyscallHandler => (thread, { rejections }) => {
     rejections.add(thread.call, ({ call }) => calls.includes(call));
     thread.finish(-ERRNO.NOSYS);
   };
 
 /** Rejects a call that writes to the descriptor in its first argument. */
-const replacedByWrite: Handler = (thread, { rejections }) => {
+const replacedByWrite: SyscallHandler = (thread, { rejections }) => {
   const fd = thread.intArgument(0);
   rejections.add(
     thread.call,
@@ -32,7 +32,7 @@ const replacedByWrite: Handler = (thread, { rejections }) => {
   thread.finish(-ERRNO.INVAL);
 };
 
-export const rejectedCalls: Handlers = {
+export const rejectedCalls: SyscallHandlers = {
   io_uring_setup: replacedBy(SYS.epoll_ctl, SYS.epoll_wait, SYS.epoll_pwait),
   futex_waitv: replacedBy(SYS.futex),
   vmsplice: replacedByWrite,

@@ -8,7 +8,11 @@ import { pidOfDescriptor } from "../linux/file_status.ts";
 import { libc } from "../linux/libc.ts";
 import { SIGNAL } from "../linux/signals.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Process, type Thread } from "../thread.ts";
 import {
   block,
@@ -33,7 +37,7 @@ function targetsOf(thread: Thread, { tree }: System): Process[] {
 }
 
 /** @param ids the number of IDs that precede the signal in the arguments */
-const send = (ids: 1 | 2): Handler => (thread, system) => {
+const send = (ids: 1 | 2): SyscallHandler => (thread, system) => {
   const signal = thread.intArgument(ids);
   // Go preempts goroutines with SIGURG. It also preempts them at function
   // calls, so dropping the signal is safe and avoids many stops.
@@ -51,7 +55,7 @@ const send = (ids: 1 | 2): Handler => (thread, system) => {
   if (signal !== 0) system.noteSignal();
 };
 
-export const signalCalls: Handlers = {
+export const signalCalls: SyscallHandlers = {
   kill: send(1),
   tkill: send(1),
   tgkill: send(2),

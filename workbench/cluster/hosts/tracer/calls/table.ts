@@ -4,7 +4,7 @@
  * @module
  */
 import { SYS, type SyscallName } from "../linux/syscalls.ts";
-import { type Handler, type Handlers } from "../system.ts";
+import { type SyscallHandler, type SyscallHandlers } from "../system.ts";
 import { diskCalls, syncCalls } from "./disk.ts";
 import { futexCalls } from "./futex.ts";
 import { ioCalls } from "./io.ts";
@@ -18,9 +18,9 @@ import { timerCalls } from "./timers.ts";
 import { transferCalls } from "./transfers.ts";
 
 /** The handlers by call number. Calls without a handler are not trapped. */
-export type HandlerTable = ReadonlyMap<number, Handler>;
+export type HandlerTable = ReadonlyMap<number, SyscallHandler>;
 
-const byNumber = (...groups: readonly Handlers[]): HandlerTable =>
+const byNumber = (...groups: readonly SyscallHandlers[]): HandlerTable =>
   new Map(
     groups.flatMap((group) => Object.entries(group))
       .map(([name, handler]) => [SYS[name as SyscallName], handler]),

@@ -11,7 +11,7 @@ import {
   split,
 } from "../clock.ts";
 import { ERRNO } from "../linux/syscalls.ts";
-import { type Handlers, type System } from "../system.ts";
+import { type SyscallHandlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { deadlineAfter, deadlineAt } from "./blocking.ts";
 
@@ -46,7 +46,7 @@ function sleep(
   };
 }
 
-export const timeCalls: Handlers = {
+export const timeCalls: SyscallHandlers = {
   clock_gettime(thread, { clock }) {
     const clockId = thread.intArgument(0);
     let reading = clock.read(clockId);

@@ -10,7 +10,11 @@ import { statusOf } from "../linux/file_status.ts";
 import { Block, libc, syscall, TracerLimit } from "../linux/libc.ts";
 import { SIGNAL } from "../linux/signals.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Process, type Thread } from "../thread.ts";
 import { isReady, POLL } from "./blocking.ts";
 import { TIMER_ABSTIME } from "./time.ts";
@@ -161,25 +165,27 @@ type TimerHandler = (
   timer: KernelTimer,
 ) => void;
 
-const onPosixTimer = (handle: TimerHandler): Handler => (thread, system) => {
-  const name = posixTimerName(thread.intArgument(0));
-  const timer = system.timers.find(thread.process, name);
-  if (timer === undefined) thread.finish(-ERRNO.INVAL);
-  else handle(thread, system, timer);
-};
+const onPosixTimer =
+  (handle: TimerHandler): SyscallHandler => (thread, system) => {
+    const name = posixTimerName(thread.intArgument(0));
+    const timer = system.timers.find(thread.process, name);
+    if (timer === undefined) thread.finish(-ERRNO.INVAL);
+    else handle(thread, system, timer);
+  };
 
-const onTimerfd = (handle: TimerHandler): Handler => (thread, system) => {
-  const fd = thread.intArgument(0);
-  const timer = system.timers.find(thread.process, timerfdName(fd));
-  if (timer !== undefined) return handle(thread, system, timer);
-  if (system.streams.kindOf(thread, fd) !== "event") return thread.pass();
-  throw new TracerLimit(
-    "it uses a duplicated or inherited timerfd, which the simulator does not " +
-      "support",
-  );
-};
+const onTimerfd =
+  (handle: TimerHandler): SyscallHandler => (thread, system) => {
+    const fd = thread.intArgument(0);
+    const timer = system.timers.find(thread.process, timerfdName(fd));
+    if (timer !== undefined) return handle(thread, system, timer);
+    if (system.streams.kindOf(thread, fd) !== "event") return thread.pass();
+    throw new TracerLimit(
+      "it uses a duplicated or inherited timerfd, which the simulator does not " +
+        "support",
+    );
+  };
 
-export const timerCalls: Handlers = {
+export const timerCalls: SyscallHandlers = {
   alarm(thread, system) {
     const timer = alarmOf(thread.process, system);
     const { now } = system.clock;

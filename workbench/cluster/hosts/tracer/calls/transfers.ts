@@ -6,7 +6,11 @@
  */
 import { isNonblocking } from "../linux/file_status.ts";
 import { ERRNO } from "../linux/syscalls.ts";
-import { type Handler, type Handlers, type System } from "../system.ts";
+import {
+  type SyscallHandler,
+  type SyscallHandlers,
+  type System,
+} from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { isReady, park, POLL } from "./blocking.ts";
 import { PIPE_BUF } from "./io.ts";
@@ -41,7 +45,7 @@ function blockingDescriptor(
 
 /** Performs a call whose descriptors are ready. It may transfer only a part. */
 export const performTransfer =
-  (call: TransferCall): Handler => (thread, system) => {
+  (call: TransferCall): SyscallHandler => (thread, system) => {
     const { streams } = system;
     const kind = streams.kindOf(thread, thread.intArgument(call.target));
     const args: number[] = [];
@@ -58,8 +62,8 @@ export const performTransfer =
 /** Returns a handler that calls `perform` once the call cannot block. */
 export const transferring = (
   call: TransferCall,
-  perform: Handler = performTransfer(call),
-): Handler =>
+  perform: SyscallHandler = performTransfer(call),
+): SyscallHandler =>
 (thread, system) => {
   const fd = blockingDescriptor(thread, system, call);
   if (fd === undefined) {
@@ -82,7 +86,7 @@ export const transferring = (
   });
 };
 
-export const transferCalls: Handlers = {
+export const transferCalls: SyscallHandlers = {
   sendfile: transferring(SENDFILE),
   splice: transferring(SPLICE),
   tee: transferring(TEE),

@@ -9,7 +9,7 @@ import { PTRACE, Tracee } from "./tracee.ts";
 import { EVENT, eventOf, isStopped, waitFor } from "./wait.ts";
 
 /** A program to start. */
-export interface Command {
+export interface SpawnCommand {
   /** The executable and its arguments. */
   readonly argv: readonly string[];
   /** The complete environment. */
@@ -53,7 +53,7 @@ export const SIGKILL = 9;
  * @throws {ExecError}
  */
 export function spawnTraced(
-  command: Command,
+  command: SpawnCommand,
   streams: StandardStreams,
 ): Tracee {
   const tracee = new Tracee(spawnGate(command, streams));
@@ -85,7 +85,7 @@ export function spawnTraced(
 }
 
 function spawnGate(
-  { argv, env, cwd }: Command,
+  { argv, env, cwd }: SpawnCommand,
   { stdin, stdout, stderr }: StandardStreams,
 ): number {
   const actions = new Block(SIZEOF.FILE_ACTIONS).bytes;

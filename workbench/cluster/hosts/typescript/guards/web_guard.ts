@@ -66,7 +66,7 @@ export const subtleCrypto = (instead: Alternative): Functions => [[
  * Properties whose values differ between machines or runs, grouped by the
  * object that holds them.
  */
-export type Values = readonly (readonly [
+export type VaryingProperties = readonly (readonly [
   owner: object | undefined,
   title: string,
   names: string,
@@ -76,7 +76,7 @@ export type Values = readonly (readonly [
 export const navigatorPrototype = prototypeOf("Navigator") ??
   prototypeOf("WorkerNavigator");
 
-const values: Values = [
+const values: VaryingProperties = [
   [
     globalThis,
     "",
@@ -226,7 +226,7 @@ export function guardWeb(): void {
 }
 
 /** Installs guards on getters. They take effect after {@linkcode start}. */
-export function guardValues(values: Values): void {
+export function guardValues(values: VaryingProperties): void {
   for (const [owner, title, names, instead] of values) {
     for (const name of names.split(" ")) {
       replaceGetter(owner, name, (real) => {

@@ -12,7 +12,7 @@ import {
   type PrivateField,
   type ProgramProbe,
 } from "../loader/loaded_program.ts";
-import { type Fields, Snapshots } from "./snapshots.ts";
+import { type SnapshotFields, Snapshots } from "./snapshots.ts";
 import { type CallVariables } from "./state_steps.ts";
 
 type Reader = () => unknown;
@@ -120,7 +120,7 @@ export class ProgramVariables implements ProgramProbe {
   }
 
   /** Returns the variables as JSON, which shares unchanged parts. */
-  snapshot(previous: Fields): Fields {
+  snapshot(previous: SnapshotFields): SnapshotFields {
     const values = new Map<string, unknown>();
     for (const [name, read] of this.#readers) values.set(name, valueOf(read));
     const held = new Set(values.values());

@@ -7,7 +7,7 @@
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type PrivateField } from "../loader/loaded_program.ts";
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type SnapshotFields = Readonly<Record<string, unknown>>;
 
 const MAX_DEPTH = 12;
 const MAX_STRING = 500;
@@ -23,7 +23,7 @@ export const isSetSnapshot = (list: object): boolean => sets.has(list);
 
 export const markAsSet = (list: object): void => void sets.add(list);
 
-export const isFields = (value: unknown): value is Fields =>
+export const isFields = (value: unknown): value is SnapshotFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 export const fieldOf = (fields: unknown, key: string): unknown =>
@@ -45,7 +45,10 @@ export class Snapshots {
   #limit = 0;
   readonly #ancestors: object[] = [];
 
-  ofVariables(values: ReadonlyMap<string, unknown>, previous: Fields): Fields {
+  ofVariables(
+    values: ReadonlyMap<string, unknown>,
+    previous: SnapshotFields,
+  ): SnapshotFields {
     const entries: [string, unknown][] = [];
     for (const [name, value] of values) {
       this.#limit = this.valuesRead + MAX_VALUES;
@@ -164,7 +167,7 @@ export class Snapshots {
     return list;
   }
 
-  #map(map: Map<unknown, unknown>, previous: unknown): Fields {
+  #map(map: Map<unknown, unknown>, previous: unknown): SnapshotFields {
     const entries = new Map<string, unknown>();
     for (const [key, value] of Map.prototype.entries.call(map)) {
       if (this.valuesRead >= this.#limit) {
@@ -188,7 +191,7 @@ export class Snapshots {
     object: object,
     privateFields: readonly [string, unknown][],
     previous: unknown,
-  ): Fields | undefined {
+  ): SnapshotFields | undefined {
     const keys = Object.keys(object);
     const count = keys.length + privateFields.length;
     const entries: [string, unknown][] = [];
@@ -224,7 +227,10 @@ const isShape = (object: object): boolean =>
   Object.hasOwn(object, "expected");
 
 /** Returns the previous fields if they have the same entries. */
-function fieldsOf(entries: [string, unknown][], previous: unknown): Fields {
+function fieldsOf(
+  entries: [string, unknown][],
+  previous: unknown,
+): SnapshotFields {
   const isSame = isFields(previous) &&
     entries.every(([key, value]) => previous[key] === value) &&
     Object.keys(previous).length === entries.length;

@@ -8,10 +8,10 @@
  */
 import {
   fieldOf,
-  type Fields,
   isFields,
   isSetSnapshot,
   markAsSet,
+  type SnapshotFields,
 } from "./snapshots.ts";
 import { type StateStep, type VariableChange } from "./state_steps.ts";
 
@@ -125,14 +125,17 @@ export function stateAt(
 }
 
 /** Returns the part of a node's variables at a path, if it exists. */
-export const partAt = (state: Fields, path: Path): unknown =>
+export const partAt = (state: SnapshotFields, path: Path): unknown =>
   path.reduce<unknown>(
     (part, key) =>
       Array.isArray(part) ? part[Number(key)] : fieldOf(part, `${key}`),
     state,
   );
 
-function apply(state: Fields, { path, before, after }: VariableChange): void {
+function apply(
+  state: SnapshotFields,
+  { path, before, after }: VariableChange,
+): void {
   const parent = partAt(state, path.slice(0, -1));
   const key = path[path.length - 1];
   const value = typeof after === "object" ? structuredClone(after) : after;

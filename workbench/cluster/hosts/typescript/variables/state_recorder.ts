@@ -8,7 +8,7 @@ import { type SourceLocation } from "@glomers/checkers/findings";
 import { type InstrumentedProgram } from "../loader/loaded_program.ts";
 import { HandlerLocations } from "./handler_locations.ts";
 import { ProgramVariables } from "./program_variables.ts";
-import { type Fields } from "./snapshots.ts";
+import { type SnapshotFields } from "./snapshots.ts";
 import { changesBetween } from "./state_changes.ts";
 import {
   type Activation,
@@ -21,7 +21,9 @@ const MAX_VALUES_READ = 50_000_000;
 const MAX_RECORDED_CHARACTERS = 30_000_000;
 
 /** The variables after the recording has stopped, so that none is outdated. */
-const STOPPED: Fields = { "<recording>": "<stopped at its size limit>" };
+const STOPPED: SnapshotFields = {
+  "<recording>": "<stopped at its size limit>",
+};
 
 type Cause = Pick<StateStep, "event" | "message" | "location">;
 
@@ -62,7 +64,7 @@ export class StateRecorder {
 export class IncarnationRecorder {
   readonly variables: ProgramVariables = new ProgramVariables();
   readonly #locations: HandlerLocations;
-  #state: Fields = {};
+  #state: SnapshotFields = {};
   #cause: Cause | undefined;
   /** Whether the node has handled several things in the current event. */
   #isBatch = false;

@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import {
+  type ListOperation,
   ListsInvariant,
-  type Op,
+  type ListStamp,
   type Revealed,
-  type Stamp,
 } from "../../../invariants/solutions/lists.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
@@ -28,7 +28,7 @@ function nodes({ isLasting = true } = {}) {
         state.came?.(["append", "x", list.at(-1)], list);
         return lists.check();
       },
-      wrote(value: unknown, stamp?: Stamp) {
+      wrote(value: unknown, stamp?: ListStamp) {
         state.came?.(["w", "x", value], value, stamp);
         return lists.check();
       },
@@ -93,7 +93,7 @@ Deno.test("lists: at the end, each acknowledged append is present once or still 
     const { lists, reveal } = nodes();
     const node = reveal("n0");
     if (visible.length > 0) node.appended(...visible);
-    const op: Op = ["append", "x", 7];
+    const op: ListOperation = ["append", "x", 7];
     node.unsettled.push({ stamp: [1, "n0"], op });
     return lists.end(transactionHistory(text));
   };

@@ -4,18 +4,18 @@
  * @module
  */
 import { type Remote, wrap } from "comlink";
-import { type Language } from "../../../language/protocol.ts";
+import { type LanguageQueries } from "../../../language/protocol.ts";
 
-let connection: Promise<Remote<Language>> | undefined;
+let connection: Promise<Remote<LanguageQueries>> | undefined;
 
 /** Returns the language service. After a failure, the next call tries again. */
-export const connect = (): Promise<Remote<Language>> =>
+export const connect = (): Promise<Remote<LanguageQueries>> =>
   connection ??= startWorker().catch((error) => {
     connection = undefined;
     throw error;
   });
 
-function startWorker(): Promise<Remote<Language>> {
+function startWorker(): Promise<Remote<LanguageQueries>> {
   // The page's Content Security Policy allows only workers from blob URLs.
   const script = JSON.stringify(new URL("language.js", document.baseURI));
   const code = `import(${script})
@@ -31,7 +31,7 @@ function startWorker(): Promise<Remote<Language>> {
     };
     worker.addEventListener("error", ({ message }) => fail(message));
     worker.addEventListener("message", ({ data }) => {
-      if (data === "ready") resolve(wrap<Language>(worker));
+      if (data === "ready") resolve(wrap<LanguageQueries>(worker));
       else fail(data);
     }, { once: true });
   });

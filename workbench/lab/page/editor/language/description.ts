@@ -5,7 +5,7 @@
  * @module
  */
 import { EditorView } from "@codemirror/view";
-import { type Description } from "../../../language/protocol.ts";
+import { type SymbolDescription } from "../../../language/protocol.ts";
 
 function element(tag: string, ...children: (Node | string)[]): HTMLElement {
   const parent = document.createElement(tag);
@@ -26,7 +26,7 @@ const renderBlock = (text: string): HTMLElement =>
   text.startsWith("# ") ? element("h4", text.slice(2)) : renderParagraph(text);
 
 export function renderDescription(
-  { declaration, emphasis, documentation }: Description,
+  { declaration, emphasis, documentation }: SymbolDescription,
 ): HTMLElement {
   const { from = 0, to = 0 } = emphasis ?? {};
   const heading = element(

@@ -10,10 +10,10 @@ import {
   StateField,
 } from "@codemirror/state";
 import { EditorView, showTooltip, type Tooltip } from "@codemirror/view";
-import { type Description } from "../../../language/protocol.ts";
+import { type SymbolDescription } from "../../../language/protocol.ts";
 import { renderDescription } from "./description.ts";
 
-const show = StateEffect.define<Description | undefined>();
+const show = StateEffect.define<SymbolDescription | undefined>();
 
 const tooltip = StateField.define<Tooltip | null>({
   create: () => null,
@@ -40,7 +40,7 @@ function hide(view: EditorView): void {
 
 /** @param describe returns the signature at the cursor */
 export function signatureHelp(
-  describe: (state: EditorState) => Promise<Description | undefined>,
+  describe: (state: EditorState) => Promise<SymbolDescription | undefined>,
 ): Extension {
   let isAsking = false;
   // Ask one question at a time, so that fast typing builds up no queue.

@@ -25,9 +25,9 @@ import {
 import { EditorView, hoverTooltip, keymap, showPanel } from "@codemirror/view";
 import { type Remote } from "comlink";
 import {
+  type EditorSource,
   type Insertion,
-  type Language,
-  type Source,
+  type LanguageQueries,
 } from "../../../language/protocol.ts";
 import { connect } from "./connection.ts";
 import {
@@ -38,10 +38,10 @@ import {
 import { diagnosticsIn, isFromTypeScript, TYPESCRIPT } from "./diagnostics.ts";
 import { signatureHelp } from "./signature.ts";
 
-type SourceOf = (state: EditorState) => Source;
+type SourceOf = (state: EditorState) => EditorSource;
 
 /** The language service, once it has loaded. */
-const service = Facet.define<Remote<Language>>();
+const service = Facet.define<Remote<LanguageQueries>>();
 
 /** The pause in typing after which the text is checked, in ms. */
 const CHECK_DELAY = 400;
@@ -99,7 +99,10 @@ function failureNotice({ message }: Error): Extension {
   return showPanel.of(() => ({ dom }));
 }
 
-function featuresOf(language: Remote<Language>, sourceOf: SourceOf): Extension {
+function featuresOf(
+  language: Remote<LanguageQueries>,
+  sourceOf: SourceOf,
+): Extension {
   const check = async (view: EditorView): Promise<Diagnostic[]> => {
     const problems = await language.problems(sourceOf(view.state));
     return [
@@ -148,7 +151,7 @@ const importing = (changes: Insertion): Partial<Completion> => ({
 /** Until the service has loaded, Ctrl-Space offers the words in the file. */
 async function complete(
   context: CompletionContext,
-  source: Source,
+  source: EditorSource,
 ): Promise<CompletionResult | null> {
   const { state, pos, explicit } = context;
   const [language] = state.facet(service);

@@ -6,7 +6,7 @@
 import { formatTime } from "@glomers/analysis/explanation";
 import { NodeVariables, stepByKey } from "@glomers/viewer";
 import {
-  type NodeState,
+  type NodeSnapshot,
   type StepFacts,
 } from "../../../run/check/path_steps.ts";
 import { type SelectedStep } from "./use_selected_step.ts";
@@ -69,7 +69,9 @@ export function StepPanel({ step, showLine }: {
 }
 
 function Variables(
-  { state, locals }: Pick<StepFacts, "locals"> & { readonly state: NodeState },
+  { state, locals }: Pick<StepFacts, "locals"> & {
+    readonly state: NodeSnapshot;
+  },
 ) {
   const { node, time, values, changes } = state;
   const calls =

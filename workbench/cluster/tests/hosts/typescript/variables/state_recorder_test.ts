@@ -13,7 +13,7 @@ import { loadProgramFile } from "@glomers/search/worker";
 import fc from "@glomers/test-support/fast-check";
 import { NodeScope } from "../../../../hosts/typescript/globals/node_scope.ts";
 import {
-  type Fields,
+  type SnapshotFields,
   Snapshots,
 } from "../../../../hosts/typescript/variables/snapshots.ts";
 import { changesBetween } from "../../../../hosts/typescript/variables/state_changes.ts";
@@ -188,7 +188,7 @@ Deno.test("applying the changes reproduces every snapshot", () => {
   fc.assert(fc.property(fc.array(value), (values) => {
     const snapshots = new Snapshots();
     const steps: StateStep[] = [];
-    let state: Fields = {};
+    let state: SnapshotFields = {};
     for (const value of values) {
       const next = snapshots.ofVariables(new Map([["x", value]]), state);
       const changes = JSON.parse(JSON.stringify(changesBetween(state, next)));
