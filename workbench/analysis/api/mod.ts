@@ -34,7 +34,6 @@ export {
 } from "../run/listing.ts";
 export { pack, unpack } from "../run/pack.ts";
 export {
-  isClient,
   type NetworkEvent,
   Recording,
   TOO_MANY_MESSAGES,

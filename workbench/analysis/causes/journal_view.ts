@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { countLeading } from "@glomers/common";
 import {
   type Fate,
@@ -13,7 +14,6 @@ import {
   type RunDocument,
 } from "../run/document.ts";
 import { Exchanges, exchangesIn } from "../run/exchanges.ts";
-import { isClient } from "../run/recording.ts";
 import { messageId } from "../run/references.ts";
 
 /** The fields of a message body. */

@@ -27,6 +27,7 @@ import {
 import {
   type Evidence,
   type History,
+  isClient,
   type IsolationTable,
   type Validity,
 } from "@glomers/checkers/history";
@@ -37,7 +38,7 @@ import {
   describeReplicaStop,
   type LogRecord,
 } from "@glomers/cluster";
-import { isClient, shortened } from "./recording.ts";
+import { shortened } from "./recording.ts";
 import {
   type BlockedSenders,
   describeOneWayPartition,
@@ -397,6 +398,12 @@ const kinds: ReadonlyMap<string, Fault["kind"]> = new Map([
 
 const manualKinds: typeof kinds = new Map([...kinds, ["cut", "partition"]]);
 
+/**
+ * Matches a client among a fault's victims. These need not be network addresses,
+ * because another tool's history may name a server such as `cassandra1`.
+ */
+const CLIENT_VICTIM = /^c\d+$/;
+
 const faultsOf = (history: History): Fault[] =>
   faultPeriods(history).map((period) => {
     const { f, begin, end } = period;
@@ -411,7 +418,7 @@ const faultsOf = (history: History): Fault[] =>
       : grudgeOf(begin.value);
     const nodes = unheard
       ? Object.keys(unheard)
-      : victims.filter((name) => !isClient(name));
+      : victims.filter((name) => !CLIENT_VICTIM.test(name));
     return {
       kind,
       f,

@@ -6,9 +6,9 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { ARRIVED, type Messages, ROUNDING } from "./document.ts";
 import { exchangesIn } from "./exchanges.ts";
-import { isClient } from "./recording.ts";
 
 /**
  * The minimum fraction of messages between servers that must be early retries

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { truncateWithLength } from "@glomers/common";
 import {
   ARRIVED,
@@ -195,9 +196,6 @@ class Names {
     );
   }
 }
-
-/** Returns whether a network ID belongs to a client. */
-export const isClient = (id: string) => /^c\d+$/.test(id);
 
 /**
  * Hashes an ID with Knuth's multiplicative method, so that consecutive IDs get

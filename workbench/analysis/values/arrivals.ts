@@ -17,9 +17,9 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { countLeading } from "@glomers/common";
 import { ARRIVED, type Messages, type RunDocument } from "../run/document.ts";
-import { isClient } from "../run/recording.ts";
 import { micros } from "../run/pack.ts";
 import { PathIndex } from "./json_paths.ts";
 

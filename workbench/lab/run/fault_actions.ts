@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { isClient, type RunDocument } from "@glomers/analysis";
+import { type RunDocument } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import {
   ClusterStates,
   linkKey,

@@ -4,9 +4,9 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { compareNotes } from "@glomers/lessons/programs";
 import { type Body, workloads } from "@glomers/maelstrom";
-import { isClient } from "@glomers/analysis";
 import {
   type FaultRange,
   type MessageNow,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { isClient } from "@glomers/analysis";
 import { type TimelineEntry } from "@glomers/analysis/explanation";
+import { isClient } from "@glomers/checkers/history";
 
 /** A place in the diagram. Row 1.5 lies between the rows 1 and 2. */
 export interface PathPoint {

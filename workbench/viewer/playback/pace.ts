@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { isClient, type RunDocument } from "@glomers/analysis";
+import { type RunDocument } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { type TimeRange } from "./step_function.ts";

@@ -3,12 +3,8 @@
  *
  * @module
  */
-import {
-  ARRIVED,
-  isClient,
-  type Messages,
-  type RunDocument,
-} from "@glomers/analysis";
+import { ARRIVED, type Messages, type RunDocument } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import { type Buckets, ratesOf } from "./buckets.ts";
 
 /** The traffic of one message type between servers. */

@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { median } from "@glomers/checkers/history";
+import { isClient, median } from "@glomers/checkers/history";
 import {
   ARRIVED,
   CUT_OFF,
-  isClient,
   LOST,
   type Messages,
   UNDELIVERED,

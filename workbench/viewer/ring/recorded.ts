@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { isClient, type RunDocument } from "@glomers/analysis";
+import { type RunDocument } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import { Spans } from "../diagram/operations/spans.ts";
 import { createBadgeLookup } from "./badges.ts";
 import { type Flight, Flights, medianLatency } from "./flights.ts";

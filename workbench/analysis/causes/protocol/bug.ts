@@ -11,10 +11,9 @@ import {
   say,
   type Step,
 } from "@glomers/checkers/findings";
-import { who } from "@glomers/checkers/history";
+import { isClient, who } from "@glomers/checkers/history";
 import { errorTitle } from "@glomers/checkers/run";
 import { truncate } from "@glomers/common";
-import { isClient } from "../../run/recording.ts";
 import { type JournalMessage } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";
 import { type FailedRequest } from "./failures.ts";

@@ -4,9 +4,9 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Fault, type Operation, ROUNDING } from "../../run/document.ts";
-import { isClient } from "../../run/recording.ts";
 import { droppedBy } from "../drops.ts";
 import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { reactionsTo } from "./reactions.ts";

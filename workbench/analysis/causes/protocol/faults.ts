@@ -10,9 +10,8 @@ import {
   say,
   type Step,
 } from "@glomers/checkers/findings";
-import { who } from "@glomers/checkers/history";
+import { isClient, who } from "@glomers/checkers/history";
 import { type RunDocument } from "../../run/document.ts";
-import { isClient } from "../../run/recording.ts";
 import { droppedBy, lossFacts } from "../drops.ts";
 import { droppedStep, faultStep, outcomeFact, sentStep } from "../steps.ts";
 import { failureSteps, largestFirst, nameOf, typeOf } from "./bug.ts";

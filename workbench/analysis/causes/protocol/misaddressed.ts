@@ -5,7 +5,7 @@
  * @module
  */
 import { say, type Sentence } from "@glomers/checkers/findings";
-import { isClient } from "../../run/recording.ts";
+import { isClient } from "@glomers/checkers/history";
 import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";

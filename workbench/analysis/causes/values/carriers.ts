@@ -7,12 +7,12 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import {
   type Operation,
   ROUNDING,
   type RunDocument,
 } from "../../run/document.ts";
-import { isClient } from "../../run/recording.ts";
 import { ANY_KEY, PathIndex } from "../../values/json_paths.ts";
 import { type JournalMessage, JournalView } from "../journal_view.ts";
 

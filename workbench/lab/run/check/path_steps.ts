@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { isClient } from "@glomers/analysis";
 import { type TimelineEntry } from "@glomers/analysis/explanation";
+import { isClient } from "@glomers/checkers/history";
 import { stringifyJson } from "@glomers/common";
 import { type Locals, stateAt, type VariableChange } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";

@@ -5,10 +5,10 @@ import {
   ARRIVED,
   CUT_OFF,
   DROPPED_BY_HAND,
-  isClient,
   LOST,
   UNDER_WAY,
 } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import { type Line, lineOf } from "./lines.ts";
 import { MAX_LINES } from "../scene.ts";
 import { fieldsOf } from "../../ui/message_fields.ts";

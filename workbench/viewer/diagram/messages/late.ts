@@ -5,13 +5,9 @@
  *
  * @module
  */
+import { isClient } from "@glomers/checkers/history";
 import { countLeading } from "@glomers/common";
-import {
-  ARRIVED,
-  isClient,
-  ROUNDING,
-  type RunDocument,
-} from "@glomers/analysis";
+import { ARRIVED, ROUNDING, type RunDocument } from "@glomers/analysis";
 
 /**
  * A message is late if its latency exceeds both `MEDIAN_FACTOR` times the

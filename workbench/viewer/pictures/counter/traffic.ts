@@ -1,5 +1,6 @@
 /** The links and messages among the nodes and stores of a counter. @module */
 import { type JournalMessage, JournalView } from "@glomers/analysis/queries";
+import { isClient } from "@glomers/checkers/history";
 import { Flights, medianLatency } from "../../ring/flights.ts";
 import {
   type LinkNow,
@@ -10,7 +11,7 @@ import {
 import { Recorded } from "../../ring/recorded.ts";
 import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { payloadOf, tokenText } from "../../ring/token_text.ts";
-import { isClient, type RunDocument } from "@glomers/analysis";
+import { type RunDocument } from "@glomers/analysis";
 import { keyText } from "../parts/value_text.ts";
 
 type Link = LinkNow["between"];

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { ARRIVED, isClient, type RunDocument } from "@glomers/analysis";
+import { ARRIVED, type RunDocument } from "@glomers/analysis";
+import { isClient } from "@glomers/checkers/history";
 import { type TimeRange } from "../../playback/step_function.ts";
 import { LOST_AT } from "../../ring/flights.ts";
 import { Recorded } from "../../ring/recorded.ts";
