@@ -10,7 +10,10 @@
  */
 import { concatBytes } from "./bytes.ts";
 import { type BinaryFormat, HistoryError } from "./format.ts";
-import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
+import {
+  type ReadOrWrite,
+  UntimedTransactions,
+} from "./untimed_transactions.ts";
 
 export const dbcop: BinaryFormat = {
   name: "dbcop",

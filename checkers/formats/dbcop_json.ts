@@ -15,7 +15,10 @@ import {
   throwTooLong,
 } from "./format.ts";
 import { parseValue } from "./json/json_text.ts";
-import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
+import {
+  type ReadOrWrite,
+  UntimedTransactions,
+} from "./untimed_transactions.ts";
 
 export const dbcopJson: TextFormat = {
   name: "dbcop-json",

@@ -18,7 +18,10 @@ import {
   type Reader,
   type TextFormat,
 } from "./format.ts";
-import { type ReadOrWrite, UntimedTransactions } from "./transactions.ts";
+import {
+  type ReadOrWrite,
+  UntimedTransactions,
+} from "./untimed_transactions.ts";
 
 export const transactionLines: TextFormat = {
   name: "transaction-lines",

@@ -16,7 +16,7 @@ import {
 import { findKafkaCycles } from "./cycles.ts";
 import { Describer } from "./descriptions.ts";
 import { kafkaFindings, paragraphOf } from "./findings.ts";
-import { findMissingAtNodes } from "./finals.ts";
+import { findMissingAtNodes } from "./missing_at_nodes.ts";
 import { worstLag } from "./lag.ts";
 import { assigns, Logs } from "./logs.ts";
 import { findDisorder } from "./order.ts";

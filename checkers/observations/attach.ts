@@ -10,7 +10,7 @@ import {
 } from "../normalize/operation.ts";
 import { setRefused } from "../normalize/rules/outcomes.ts";
 import { isRecord } from "../normalize/values.ts";
-import { reportUnchecked, WriteObserver } from "./meaning.ts";
+import { reportUnchecked, WriteObserver } from "./write_observer.ts";
 import { type Cells, cellsIn, isEmpty, type Report } from "./reports.ts";
 import { singleReports } from "./single_writes.ts";
 import { countsRows, takeStepReports } from "./step_writes.ts";

@@ -10,7 +10,7 @@ import {
   type ExplainedFailure,
   explainFailure,
 } from "./explanation/explain_failure.ts";
-import { compareWithExt4 } from "./explanation/gentler_file_system.ts";
+import { compareWithExt4 } from "./explanation/compare_with_ext4.ts";
 import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
 import { type FuzzJob } from "./fuzz/swarm.ts";
 import { runOne, type Seeds } from "./seeds.ts";

@@ -9,7 +9,7 @@ import { parseEdn } from "@glomers/checkers/encoding";
 import { stringifyJson, truncate } from "@glomers/common";
 import { type Summary } from "@glomers/cluster/workloads";
 import { quantiles } from "@glomers/checkers/history";
-import { missingFinalReads } from "./maelstrom_caveats.ts";
+import { missingFinalReads } from "./missing_final_reads.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 
 const MAX_DETAIL_LENGTH = 200;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { linesOf } from "@glomers/common";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { type Summary } from "@glomers/cluster/workloads";
-import { UnreadNodes } from "./maelstrom_caveats.ts";
+import { UnreadNodes } from "./missing_final_reads.ts";
 import { summarize } from "./maelstrom_results.ts";
 
 /** The number of output lines that are shown if Maelstrom writes no results. */

@@ -7,7 +7,7 @@
  */
 import { sameJson } from "@glomers/common";
 import { Field, setOwnField, setStandardField } from "../building.ts";
-import { CellReader } from "./csv_cells.ts";
+import { CellReader } from "./cell_reader.ts";
 import {
   type CsvLayout,
   isBlank,

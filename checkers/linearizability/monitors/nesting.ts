@@ -7,7 +7,7 @@
  */
 import { countLeading } from "@glomers/common";
 import { type Numbered } from "../models/empty_takes.ts";
-import { CoverageTree } from "./coverage.ts";
+import { CoverageTree } from "./coverage_tree.ts";
 
 /** An element that is definitely on the stack from `pushEnd` to `popBegin`. */
 export interface Lifetime {

@@ -5,7 +5,7 @@ import Papa from "papaparse";
 import fc from "@glomers/test-support/fast-check";
 import { copyJson } from "@glomers/common";
 import { csv } from "../../formats/csv/csv.ts";
-import { CellReader } from "../../formats/csv/csv_cells.ts";
+import { CellReader } from "../../formats/csv/cell_reader.ts";
 import { parsePython } from "../../formats/csv/python.ts";
 import { HistoryError } from "../../formats/format.ts";
 

@@ -40,7 +40,7 @@ import { type CheckResult } from "../../result.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
 import { reported } from "../../findings/stories.ts";
 import { brief, show } from "../../findings/words.ts";
-import { VersionAccesses } from "./accesses.ts";
+import { VersionAccesses } from "./version_accesses.ts";
 import {
   findSingleObjectAnomalies,
   singleObjectAnomalies,

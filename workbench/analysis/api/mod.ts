@@ -47,4 +47,4 @@ export {
   subjectOf,
 } from "../run/references.ts";
 export { describeOneWayPartition, namesOf, sidesOf } from "../run/sides.ts";
-export { pipeBytes } from "../run/streams.ts";
+export { pipeBytes } from "../run/pipe_bytes.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { pipeBytes } from "./streams.ts";
+import { pipeBytes } from "./pipe_bytes.ts";
 import {
   ColumnReader,
   ColumnWriter,

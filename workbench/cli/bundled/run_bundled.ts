@@ -87,8 +87,8 @@ async function build(
   key: BundleKey,
   folders: readonly string[],
 ): Promise<Manifest | undefined> {
-  const recipes = await loadOrExit<typeof import("./build.ts")>(
-    import.meta.resolve("./build.ts"),
+  const recipes = await loadOrExit<typeof import("./recipes.ts")>(
+    import.meta.resolve("./recipes.ts"),
   );
   const { cachedBundle } = await loadOrExit<typeof import("@glomers/bundles")>(
     import.meta.resolve("@glomers/bundles"),

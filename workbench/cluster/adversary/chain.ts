@@ -16,7 +16,7 @@ import {
   type Phase,
   randomSubset,
 } from "./tactics.ts";
-import { ObservedTraffic } from "./traffic.ts";
+import { ObservedTraffic } from "./observed_traffic.ts";
 
 /** The barriers of a chain, each listed as often as its weight. */
 const BARRIERS = ["partition", "partition", "partition", "pause"] as const;

@@ -32,7 +32,7 @@ import { checkRun, overall, violationsFirst } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
 import { missingFaultsOf } from "./verdict/missing_faults.ts";
-import { stopNotes } from "./verdict/notes.ts";
+import { stopNotes } from "./verdict/stop_notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
 

@@ -6,7 +6,7 @@
 import ts from "typescript";
 import { completionsAt } from "./completions.ts";
 import { errorsIn } from "./errors.ts";
-import { shortenExample } from "./example.ts";
+import { shortenExample } from "./shorten_example.ts";
 import { EditorProject } from "./project.ts";
 import { misusedPromises } from "./promises.ts";
 import {

@@ -9,7 +9,7 @@ import { stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "@glomers/cluster";
 import { FIRST_PROBE_VALUE } from "@glomers/cluster/workloads";
 import { type RecordedMessage } from "../run_events.ts";
-import { contradictedBy } from "./conflicts.ts";
+import { contradictedBy } from "./contradictions.ts";
 import { isSetup, type MessageIndex, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type StateStep } from "@glomers/cluster";
-import { contradictedBy } from "../explanation/conflicts.ts";
+import { contradictedBy } from "../explanation/contradictions.ts";
 import { type Moment } from "../explanation/moments.ts";
 
 Deno.test("conflicts: a decision leads to the first one that differs for its key", () => {

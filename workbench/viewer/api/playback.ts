@@ -20,6 +20,6 @@ export {
   type RingSnapshot,
   type RingTarget,
   type Slot,
-} from "../ring/moment.ts";
+} from "../ring/ring_snapshot.ts";
 export { Recorded } from "../ring/recorded.ts";
 export { ClusterStates, linkKey } from "../ring/state.ts";

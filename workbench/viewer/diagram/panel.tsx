@@ -14,7 +14,7 @@ import { exchangeOf } from "./messages/exchange.ts";
 import { type Scene, type Selection } from "./scene.ts";
 import { describeBlockedSenders } from "./bands.ts";
 import { lostMessages } from "./messages/lost_messages.ts";
-import { LaneTraffic } from "./messages/traffic.ts";
+import { LaneTraffic } from "./messages/lane_traffic.ts";
 import { nameOf } from "./selection_text.ts";
 import { type Actions } from "../report/actions.ts";
 import { MessageChanges } from "../variables/changes.tsx";

@@ -7,12 +7,12 @@
 import { type RunDocument } from "@glomers/analysis";
 import { type Band, bandsOf } from "./bands.ts";
 import { type Highlight } from "./messages/causality.ts";
-import { type Events } from "./messages/traffic.ts";
+import { type Events } from "./messages/lane_traffic.ts";
 import { type Frame, projection, timeAt } from "./frame.ts";
 import { type Lanes, lanesOf } from "./lanes.ts";
 import { findLateMessages } from "./messages/late.ts";
 import { distanceTo, lineOf } from "./messages/lines.ts";
-import { MessageTimeIndex } from "./messages/message_index.ts";
+import { MessageTimeIndex } from "./messages/message_time_index.ts";
 import { OperationIndex } from "./operations/operation_index.ts";
 
 /** A selected message, operation or fault. */

@@ -18,7 +18,7 @@ import {
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
 import { useSize } from "../ui/canvas.ts";
-import { OneOf } from "../ui/choice.tsx";
+import { OneOf } from "../ui/one_of.tsx";
 import { hasMouse } from "../ui/has_mouse.ts";
 import { DamageNote } from "./damage_note.tsx";
 import { PathDiagram } from "./path_diagram.tsx";

@@ -15,7 +15,7 @@ import {
 } from "./latency.ts";
 import { namedIn } from "../tables/rows.ts";
 import { type RunDocument } from "@glomers/analysis";
-import { OneOf } from "../ui/choice.tsx";
+import { OneOf } from "../ui/one_of.tsx";
 import { type TabProps } from "../report/actions.ts";
 import { count, duration } from "../ui/number_format.ts";
 import { FaultLegend, Legend, LineSwatch, ShapeSwatch } from "./legend.tsx";

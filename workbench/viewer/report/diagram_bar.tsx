@@ -7,7 +7,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { Fragment } from "preact";
 import { type HighlightMode } from "../diagram/highlight.ts";
 import { whole } from "../diagram/view.ts";
-import { OneOf } from "../ui/choice.tsx";
+import { OneOf } from "../ui/one_of.tsx";
 import { type DiagramPlace } from "./use_place.ts";
 
 interface DiagramBarProps {

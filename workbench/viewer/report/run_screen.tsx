@@ -16,7 +16,7 @@ import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Selection } from "../diagram/scene.ts";
 import { momentsOf, step } from "../playback/moments.ts";
-import { type RingTarget } from "../ring/moment.ts";
+import { type RingTarget } from "../ring/ring_snapshot.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { shapeOf } from "../playback/shape.ts";
 import { ValuesNow } from "../ring/values_now.ts";

@@ -7,7 +7,7 @@
  */
 import { countLeading, stringifyJson } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "@glomers/analysis";
-import { type Badge } from "./moment.ts";
+import { type Badge } from "./ring_snapshot.ts";
 import { lastWritten, tokenText } from "./token_text.ts";
 
 interface BadgeRule {

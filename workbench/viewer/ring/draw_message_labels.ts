@@ -5,7 +5,7 @@ import { fieldsOf } from "../ui/message_fields.ts";
 import { FONT, write } from "../ui/pen.ts";
 import { reachOf } from "./draw_message_marks.ts";
 import { type Layout, MIN_FONT_SIZE } from "./layout.ts";
-import { type RingSnapshot } from "./moment.ts";
+import { type RingSnapshot } from "./ring_snapshot.ts";
 import { boxOf, obstaclesOf, type PlacedMessage } from "./placement.ts";
 import { type Pen } from "./stamp.ts";
 

@@ -2,7 +2,7 @@
 import { type Colors } from "../ui/colors.ts";
 import { write } from "../ui/pen.ts";
 import { type Layout, MIN_FONT_SIZE, type Point, pointOf } from "./layout.ts";
-import { type MessageNow } from "./moment.ts";
+import { type MessageNow } from "./ring_snapshot.ts";
 import { type Pen } from "./stamp.ts";
 
 /** The approximate dimensions of a token, relative to its font size. */

@@ -20,7 +20,7 @@ import {
   type Rim,
   type RingSnapshot,
   type RingTarget,
-} from "./moment.ts";
+} from "./ring_snapshot.ts";
 import { drawRole } from "./draw_role.ts";
 import { drawMessageLabels } from "./draw_message_labels.ts";
 import { drawMessageMarks } from "./draw_message_marks.ts";

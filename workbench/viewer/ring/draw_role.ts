@@ -2,7 +2,7 @@
 import { type Colors } from "../ui/colors.ts";
 import { write } from "../ui/pen.ts";
 import { clamp, type Layout } from "./layout.ts";
-import { type NodeNow } from "./moment.ts";
+import { type NodeNow } from "./ring_snapshot.ts";
 import { type Pen } from "./stamp.ts";
 
 const FONT_SIZE = 13;

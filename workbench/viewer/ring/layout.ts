@@ -10,7 +10,7 @@ import {
   MAX_DETAILED_NODES,
   type MessageNow,
   type RingSnapshot,
-} from "./moment.ts";
+} from "./ring_snapshot.ts";
 
 export interface Point {
   readonly x: number;

@@ -21,7 +21,7 @@ import {
   MAX_DETAILED_NODES,
   type MessageNow,
   type RingSnapshot,
-} from "./moment.ts";
+} from "./ring_snapshot.ts";
 import { linkKey } from "./state.ts";
 
 /** A message and its position. */

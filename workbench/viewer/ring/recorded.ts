@@ -16,7 +16,7 @@ import {
   type MessageNow,
   type NodeNow,
   type RingSnapshot,
-} from "./moment.ts";
+} from "./ring_snapshot.ts";
 import { ClusterStates, linkKey } from "./state.ts";
 import { payloadOf, tokenText } from "./token_text.ts";
 import { ValuesNow } from "./values_now.ts";

@@ -8,7 +8,7 @@
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { between, type Layout, layoutOf, type Point } from "./layout.ts";
-import { type RingSnapshot, type RingTarget } from "./moment.ts";
+import { type RingSnapshot, type RingTarget } from "./ring_snapshot.ts";
 import { targetAt } from "./target_at.ts";
 import { blank, useSize } from "../ui/canvas.ts";
 import { useColors } from "../ui/colors.ts";

@@ -1,7 +1,11 @@
 /** Finds the item of the ring that is under the pointer. @module */
 import { distanceTo } from "../diagram/messages/lines.ts";
 import { endsOfLink, type Layout, type Point } from "./layout.ts";
-import { type LinkNow, type RingSnapshot, type RingTarget } from "./moment.ts";
+import {
+  type LinkNow,
+  type RingSnapshot,
+  type RingTarget,
+} from "./ring_snapshot.ts";
 import { placeMessages } from "./placement.ts";
 
 /** The maximum distances at which the pointer hits a target, in pixels. */

@@ -15,7 +15,7 @@ import {
   MAX_SLOTS,
   type Rim,
   type Slot,
-} from "./moment.ts";
+} from "./ring_snapshot.ts";
 
 export class ValuesNow {
   static readonly #cache = new WeakMap<RunDocument, ValuesNow | undefined>();

@@ -15,7 +15,7 @@ import {
 import { latencyOf } from "../plots/latency.ts";
 import { type TabProps } from "../report/actions.ts";
 import { duration } from "../ui/number_format.ts";
-import { OneOf } from "../ui/choice.tsx";
+import { OneOf } from "../ui/one_of.tsx";
 import { Paged } from "./paged.tsx";
 
 const MAX_TEXT_LENGTH = 160;

@@ -16,7 +16,7 @@ import { type RunDocument } from "../../run/document.ts";
 import { LOCAL_WORKLOADS } from "../no_communication.ts";
 import { operationsOf } from "../steps.ts";
 import { type Bug, summarize } from "./bug.ts";
-import { withLastDeliveries } from "./crash.ts";
+import { withLastDeliveries } from "./last_deliveries.ts";
 import { explainByEarlyReply } from "./early_replies.ts";
 import { type FailedRequest, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";

@@ -4,7 +4,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { cachedBundle } from "@glomers/bundles";
-import { checkRecipe, simulationRecipe } from "../../bundled/build.ts";
+import { checkRecipe, simulationRecipe } from "../../bundled/recipes.ts";
 import { CheckFolder } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -50,7 +50,7 @@ Deno.test("the bundle of check behaves like the sources", {
 
   await test.step("no module depends on its own location", () => {
     const located = Object.keys(inputs)
-      .filter((file) => !file.endsWith("bundled/build.ts"))
+      .filter((file) => !file.endsWith("bundled/recipes.ts"))
       .filter((file) =>
         /import\.meta\.(url|dirname|filename|resolve)/
           .test(Deno.readTextFileSync(file))

@@ -9,7 +9,7 @@
  * @module
  */
 import { ARRIVED } from "@glomers/analysis";
-import { type Events, LaneTraffic } from "./traffic.ts";
+import { type Events, LaneTraffic } from "./lane_traffic.ts";
 
 /** A point in the diagram: a lane and a time. */
 export interface LanePoint {

@@ -5,7 +5,7 @@
  */
 import { ARRIVED, DROPPED_BY_HAND, LOST, UNDER_WAY } from "@glomers/analysis";
 import { type Projection } from "../frame.ts";
-import { type MessageTimeIndex } from "./message_index.ts";
+import { type MessageTimeIndex } from "./message_time_index.ts";
 
 export interface Line {
   readonly x1: number;

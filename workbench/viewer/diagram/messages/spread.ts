@@ -6,7 +6,7 @@
  */
 import { ARRIVED, type Messages } from "@glomers/analysis";
 import { type Highlight, Reachability } from "./causality.ts";
-import { type Events } from "./traffic.ts";
+import { type Events } from "./lane_traffic.ts";
 
 /** Matches message IDs, which must not be mistaken for values. */
 const ENVELOPE = /"(?:msg_id|in_reply_to)":\d+/g;

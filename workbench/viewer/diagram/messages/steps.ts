@@ -6,7 +6,7 @@
 import { causeOf, effectsOf } from "./causality.ts";
 import { exchangeOf } from "./exchange.ts";
 import { type Scene, type Selection } from "../scene.ts";
-import { LaneTraffic } from "./traffic.ts";
+import { LaneTraffic } from "./lane_traffic.ts";
 
 /**
  * Steps along the causal chain. From a message, it steps back to the last

@@ -11,7 +11,7 @@ import {
   type Point,
   type Spot,
 } from "../../ring/layout.ts";
-import { MAX_DETAILED_NODES } from "../../ring/moment.ts";
+import { MAX_DETAILED_NODES } from "../../ring/ring_snapshot.ts";
 import { type Box } from "../../ui/labels.ts";
 
 /** The choices that depend on the size of the picture and of the cluster. */

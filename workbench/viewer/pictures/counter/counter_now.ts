@@ -7,7 +7,7 @@ import { valueText } from "../parts/value_text.ts";
 import { Activities, formatSum } from "./activity.ts";
 import { type LostUpdate, lostUpdatesOf } from "./lost_updates.ts";
 import { type StoredKey, Stores } from "./stores.ts";
-import { CounterTraffic } from "./traffic.ts";
+import { CounterTraffic } from "./counter_traffic.ts";
 
 export interface CounterCallout {
   readonly loss: LostUpdate;

@@ -6,7 +6,7 @@
  */
 import { useCallback, useRef } from "preact/hooks";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
-import { type RingTarget } from "../../ring/moment.ts";
+import { type RingTarget } from "../../ring/ring_snapshot.ts";
 import { Ring } from "../../ring/ring.tsx";
 import { useSize } from "../../ui/canvas.ts";
 import { type WorkloadPictureProps } from "../parts/props.ts";

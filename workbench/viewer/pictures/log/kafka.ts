@@ -16,7 +16,7 @@ import {
   revealedCopies,
   type Sighting,
 } from "./kafka_copies.ts";
-import { turnsOf } from "./kafka_keys.ts";
+import { turnsOf } from "./kafka_turns.ts";
 import {
   type EntryState,
   type LogsNow,

@@ -8,7 +8,7 @@ import { counted } from "@glomers/common";
 import { type Player } from "../../playback/player.ts";
 import { usePlayhead } from "../../playback/playhead_now.ts";
 import { clamp } from "../../ring/layout.ts";
-import { type RingSnapshot } from "../../ring/moment.ts";
+import { type RingSnapshot } from "../../ring/ring_snapshot.ts";
 import { Ring, type RingProps } from "../../ring/ring.tsx";
 import { ClusterStates } from "../../ring/state.ts";
 import { type RunDocument } from "@glomers/analysis";

@@ -7,7 +7,7 @@
 import { useMemo } from "preact/hooks";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
 import { createBadgeLookup } from "../../ring/badges.ts";
-import { MAX_DETAILED_NODES } from "../../ring/moment.ts";
+import { MAX_DETAILED_NODES } from "../../ring/ring_snapshot.ts";
 import { Ring } from "../../ring/ring.tsx";
 import { type WorkloadPictureProps } from "./props.ts";
 import { Value } from "./value.tsx";

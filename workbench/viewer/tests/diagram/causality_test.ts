@@ -6,7 +6,7 @@ import {
   future,
   past,
 } from "../../diagram/messages/causality.ts";
-import { type Events } from "../../diagram/messages/traffic.ts";
+import { type Events } from "../../diagram/messages/lane_traffic.ts";
 import { spreadOf } from "../../diagram/messages/spread.ts";
 
 /**

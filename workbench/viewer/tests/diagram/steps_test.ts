@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { exchangeOf } from "../../diagram/messages/exchange.ts";
 import { sceneOf } from "../../diagram/scene.ts";
 import { alongChain, alongLane } from "../../diagram/messages/steps.ts";
-import { LaneTraffic } from "../../diagram/messages/traffic.ts";
+import { LaneTraffic } from "../../diagram/messages/lane_traffic.ts";
 import { faultOf, operationOf, runOf } from "@glomers/test-support/runs";
 
 const scene = sceneOf(runOf({

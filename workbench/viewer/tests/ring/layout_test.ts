@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { layoutOf, pointOf } from "../../ring/layout.ts";
 import { targetAt } from "../../ring/target_at.ts";
-import { type RingSnapshot } from "../../ring/moment.ts";
+import { type RingSnapshot } from "../../ring/ring_snapshot.ts";
 
 const momentOf = (count: number): RingSnapshot => ({
   nodes: Array.from({ length: count }, (_, i) => ({ name: `n${i}`, is: "up" })),

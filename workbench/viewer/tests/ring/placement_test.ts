@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { arrange } from "../../pictures/counter/arrangement.ts";
 import { arrowheadOf } from "../../ring/draw_message_marks.ts";
 import { layoutOf, pointOf } from "../../ring/layout.ts";
-import { type MessageNow, type RingSnapshot } from "../../ring/moment.ts";
+import {
+  type MessageNow,
+  type RingSnapshot,
+} from "../../ring/ring_snapshot.ts";
 import { boxOf, obstaclesOf, placeMessages } from "../../ring/placement.ts";
 import { targetAt } from "../../ring/target_at.ts";
 import { overlap } from "../../ui/labels.ts";

@@ -2,7 +2,7 @@
 import { type ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { type RunDocument } from "@glomers/analysis";
-import { OneOf } from "../../ui/choice.tsx";
+import { OneOf } from "../../ui/one_of.tsx";
 import { type View, whole } from "../../diagram/view.ts";
 
 /**

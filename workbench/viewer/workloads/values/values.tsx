@@ -17,8 +17,8 @@ import { type FigureId, type RunDocument } from "@glomers/analysis";
 import { type TabProps } from "../../report/actions.ts";
 import { DataTable } from "../parts/data_table.tsx";
 import { OperationLink, Pages } from "../parts/operation_link.tsx";
-import { later, useDeferred } from "../parts/after_paint.ts";
-import { OneOf } from "../../ui/choice.tsx";
+import { later, useDeferred } from "../parts/use_deferred.ts";
+import { OneOf } from "../../ui/one_of.tsx";
 import { Strip } from "./strip.tsx";
 
 const PAGE_SIZE = 25;

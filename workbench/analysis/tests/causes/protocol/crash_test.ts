@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { completeFindings, token } from "@glomers/checkers/findings";
 import { type Program } from "@glomers/maelstrom";
-import { withLastDeliveries } from "../../../causes/protocol/crash.ts";
+import { withLastDeliveries } from "../../../causes/protocol/last_deliveries.ts";
 import { Traffic } from "../../../causes/protocol/traffic.ts";
 import { diagnosed } from "@glomers/test-support/runs";
 

@@ -7,7 +7,7 @@ import {
   MAX_DETAILED_NODES,
   type MessageNow,
   type RingSnapshot,
-} from "../../ring/moment.ts";
+} from "../../ring/ring_snapshot.ts";
 import { Recorded } from "../../ring/recorded.ts";
 import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { payloadOf, tokenText } from "../../ring/token_text.ts";
