@@ -18,10 +18,9 @@ import {
 } from "../findings/finding.ts";
 import { list, say, type Sentence, token } from "../findings/sentence.ts";
 import { untyped } from "../findings/value_findings.ts";
-import { capital } from "@glomers/common";
+import { capital, isInteger } from "@glomers/common";
 import { displayValue, nameOf } from "../findings/words.ts";
 import { type History, who } from "../history.ts";
-import { findOffsetShift } from "./offset_shift.ts";
 import { type KafkaCall, type Logs, NONE } from "./logs.ts";
 import { callStep, pollStep, sendSteps } from "./steps.ts";
 import { inHistoryOrder } from "../findings/steps.ts";
@@ -345,4 +344,28 @@ function shiftCause(shift: bigint, steps: readonly Step[]): Cause {
       }`} ${direction} than in the reply to the send.`,
     facts: steps.flatMap(({ facts = [] }) => facts),
   };
+}
+
+/**
+ * Returns the difference between the offset that polls report for a message and
+ * the offset that its send returned, if that difference is nonzero and the same
+ * for all acknowledged messages.
+ */
+function findOffsetShift(logs: Logs): bigint | undefined {
+  const shifts = new Set<bigint>();
+  for (const call of logs.calls) {
+    for (const { entries } of logs.polledBy(call)) {
+      for (const entry of entries) {
+        const acknowledged = logs.acknowledgedOffset(logs.messageAt.at(entry));
+        if (acknowledged === undefined) continue;
+        const polled = logs.offsetAt[entry];
+        // A history from another tool may have fractional offsets.
+        if (!isInteger(polled) || !isInteger(acknowledged)) return undefined;
+        shifts.add(BigInt(polled) - BigInt(acknowledged));
+        if (shifts.size > 1) return undefined;
+      }
+    }
+  }
+  const [shift] = shifts;
+  return shift === 0n ? undefined : shift;
 }

@@ -3,9 +3,11 @@
  *
  * @module
  */
+import { Buffer } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname } from "node:path";
+import { unescape } from "node:querystring";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { constants, runInThisContext } from "node:vm";
 import {
@@ -23,7 +25,6 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
-import { isEmbeddedSource, readDataUrl } from "./data_url.ts";
 import { type ProgramImports } from "./pool/dependencies.ts";
 
 const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
@@ -137,4 +138,21 @@ function fileHost({ aliases = [], nodeFile }: ProgramImports): ModuleHost {
     importUncompiled: (file) =>
       isEmbeddedSource(file) ? importerIn(file)(file) : importInTime(file),
   };
+}
+
+const SOURCE_URL =
+  /^data:(?:text|application)\/(?:x-)?(?:(?:java|ecma|type)script|json)[;,]/i;
+
+/** Checks whether a specifier is a `data:` URL with source code or JSON. */
+const isEmbeddedSource = (specifier: string): boolean =>
+  SOURCE_URL.test(specifier);
+
+/** Returns the text of a `data:` URL. */
+function readDataUrl(url: string): string {
+  const [withoutFragment] = url.split("#");
+  const [header, ...parts] = withoutFragment.split(",");
+  const body = unescape(parts.join(","));
+  return /; *base64$/i.test(header)
+    ? Buffer.from(body, "base64").toString()
+    : body;
 }

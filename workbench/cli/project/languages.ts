@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { dirname } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { type TemplateId } from "@glomers/exercises/service-calls";
 import { findCargoSource } from "../build/cargo_binaries.ts";
-import { findGoSource } from "./find_go_source.ts";
 import { buildGoForRaces } from "./races/go_build.ts";
 import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
 import { buildRustForRaces } from "./races/rust_build.ts";
@@ -153,3 +153,15 @@ export const languages: readonly Language[] = [
 export const formatLanguages = (): string =>
   new Intl.ListFormat("en", { type: "disjunction" })
     .format(languages.map(({ id }) => id));
+
+/** Returns the file of an exercise's Go package that defines `main`. */
+function findGoSource(
+  root: string,
+  exercise: string,
+): string | undefined {
+  const folder = join(root, "cmd", exercise);
+  if (!existsSync(folder)) return undefined;
+  return readdirSync(folder).filter((name) => /^[^.].*\.go$/.test(name))
+    .map((name) => join(folder, name))
+    .find((path) => /^func main\(/m.test(readFileSync(path, "utf8")));
+}

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type Finding, operationsIn } from "@glomers/checkers/findings";
 import { Adversary, type AdversaryReport } from "../adversary/adversary.ts";
 import { type FaultPlan } from "../adversary/fault_plan.ts";
 import { type History } from "@glomers/checkers/history";
@@ -18,7 +19,6 @@ import {
   type ExplorationReport,
 } from "./schedule/explorer.ts";
 import { ScheduleDriver } from "./schedule/schedule_driver.ts";
-import { citedOperations } from "./cited_operations.ts";
 import { evaluateRun } from "./verdict.ts";
 import { hasUnusableReplies } from "./verdict/replies.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
@@ -253,4 +253,15 @@ async function runCluster(
     exploration: driver?.report(),
     review: launcher.review,
   };
+}
+
+/** Returns the numbers of the main operations that a finding cites. */
+function citedOperations(
+  finding: Finding,
+  { history, operationStarts }: RunRecord,
+): number[] {
+  // A skipped operation has the same start as the next one.
+  return operationsIn(history, finding.operations)
+    .map(({ invoke }) => operationStarts.lastIndexOf(invoke.index))
+    .filter((number) => number >= 0);
 }

@@ -18,6 +18,7 @@ import {
 } from "@glomers/checkers/history";
 import {
   countFaults,
+  effectiveFaults,
   isTimeout,
   summarizeFailures,
 } from "@glomers/checkers/run";
@@ -31,7 +32,6 @@ import { isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall, violationsFirst } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
-import { missingFaultsOf } from "./verdict/missing_faults.ts";
 import { stopNotes } from "./verdict/stop_notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
@@ -196,4 +196,15 @@ function hasWrongResults(combined: CheckResult, history: History): boolean {
   return findingsOf(combined).some(({ operations }) =>
     operations.some((index) => history[index]?.type === "ok")
   );
+}
+
+/** Lists the nemeses without an effect, unless `--keep-faults` limits them. */
+function missingFaultsOf(
+  { nemesis, keepFaults }: RunOptions,
+  { history, faultKinds }: RunRecord,
+): string[] {
+  if (nemesis.length === 0 || keepFaults !== undefined) return [];
+  const effective = new Set(effectiveFaults(history).map(({ fault }) => fault));
+  const happened = new Set(faultKinds.filter((_, n) => effective.has(n)));
+  return [...new Set(nemesis).difference(happened)];
 }

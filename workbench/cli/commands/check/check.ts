@@ -16,6 +16,7 @@ import {
   worst,
 } from "@glomers/checkers/history";
 import { converterStarter } from "@glomers/checkers/files";
+import { checkers } from "@glomers/checkers/pipeline";
 import {
   formatOffer,
   type ReportOffer,
@@ -26,11 +27,14 @@ import {
   prepareOutput,
   printResult,
 } from "../../terminal/output.ts";
-import { type CommandModule } from "@glomers/flags/command";
+import {
+  type CommandModule,
+  formatFlagRows,
+  formatHelpRow,
+} from "@glomers/flags/command";
 import { exitCode } from "../../exit_code.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { kindsOf } from "@glomers/cluster";
-import { usageOfModels } from "./usage.ts";
 import {
   formatQuantiles,
   formatVerdictLine,
@@ -48,6 +52,7 @@ import {
   type CheckCommandOptions,
   checkSyntax,
   modelFlags,
+  ownersOf,
   parseCheckOptions,
 } from "./options.ts";
 import { check, type Checked } from "./pipeline.ts";
@@ -351,4 +356,20 @@ function formatLine(
       ? []
       : [`  ${stored.report ?? stored.folder}`],
   ].join("");
+}
+
+/** Formats the models and their flags for the help. */
+function usageOfModels(): string {
+  const flags = Object.entries(modelFlags).map(([name, flag]) =>
+    [name, { ...flag, help: `${ownersOf(name)}: ${flag.help}` }] as const
+  );
+  return [
+    "Models:",
+    "",
+    ...checkers.map(({ name, about }) => formatHelpRow(`  ${name}`, about)),
+    "",
+    "Flags of models:",
+    "",
+    ...formatFlagRows(flags),
+  ].join("\n");
 }

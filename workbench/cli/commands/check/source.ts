@@ -21,9 +21,9 @@ import {
 import { HistoryError } from "@glomers/checkers/encoding";
 import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
+import { pollActivity } from "@glomers/terminal/streams";
 import { loadConverter } from "./converter.ts";
 import { type JepsenSetup } from "@glomers/store/jepsen";
-import { fileChunks } from "./file_chunks.ts";
 import {
   authorOf,
   describeTruncation,
@@ -248,5 +248,27 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
     return read(parseJson(Deno.readTextFileSync(path)) as Stored);
   } catch (error) {
     throw new RunError(`${path}: ${messageOf(error)}`);
+  }
+}
+
+const CHUNK_SIZE = 1 << 16;
+
+/**
+ * Yields the bytes of a file. A regular file is read synchronously, which saves
+ * loading the stream modules and handing every chunk to another thread. Other
+ * files, such as pipes, may have to wait for their writer.
+ */
+async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
+  if (!Deno.statSync(path).isFile) {
+    const { createReadStream } = await import("node:fs");
+    return yield* createReadStream(path);
+  }
+  using file = Deno.openSync(path);
+  for (;;) {
+    const chunk = new Uint8Array(CHUNK_SIZE);
+    const length = file.readSync(chunk);
+    if (length === null) return;
+    pollActivity();
+    yield chunk.subarray(0, length);
   }
 }
