@@ -16,7 +16,11 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [static, evidence, tests, searches, processes]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -33,7 +37,7 @@ jobs:
         with:
           init-shell: none
       # .ci/install_tools adds Rust and the other tools, with rustup and apt.
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.job }}
         env:
           COMPILER: current # see .ci/compile
 

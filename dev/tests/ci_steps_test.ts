@@ -75,3 +75,12 @@ Deno.test(
     assert.match(stdout, /^3 passed, 2 failed, 0 skipped$/m);
   },
 );
+
+Deno.test("CI: the script and GitHub's workflow both run every job", () => {
+  const [script, workflow] = [".ci/run", ".github/workflows/ci.yml"].map(
+    (path) => Deno.readTextFileSync(new URL(`../../${path}`, import.meta.url)),
+  );
+  const jobs = script.match(/(?<=^job_)\w+/gm) ?? assert.fail("no jobs");
+  assert.deepEqual(/^all_jobs=\((.*)\)/m.exec(script)?.[1].split(" "), jobs);
+  assert.deepEqual(/ job: \[(.*)\]/.exec(workflow)?.[1].split(", "), jobs);
+});
