@@ -153,15 +153,20 @@ function flagsBeyond(flags: Flags, listed: Flags): string {
 const testFlags: Flags = { ...maelstromFlags, ...additionalFlags };
 
 /** Lists the flags of a stage, and those that single commands add. */
-const exerciseFlags = () =>
-  [
-    formatFlagList(filterFlags(attemptFlags, (name) => name !== "jobs")),
-    ...[status, solution].map(({ syntax: { name, flags } }) =>
-      `${
-        formatFlagList(filterFlags(flags, (flag) => !(flag in attemptFlags)))
-      } (\`${name}\`)`
-    ),
-  ].join("\n");
+function exerciseFlags(): string {
+  const added = [status, solution].flatMap(({ syntax: { name, flags } }) =>
+    Object.entries(flags)
+      .filter(([key]) => !(key in attemptFlags))
+      .map(([key, flag]) => {
+        const help = `${flag.help} (\`${name}\`)`;
+        return [key, { ...flag, help }] as const;
+      })
+  );
+  return flagsBeyond(
+    { ...attemptFlags, ...Object.fromEntries(added) },
+    simulationFlags,
+  );
+}
 
 /**
  * The cells of each table row, and the consistency models that forbid its
