@@ -57,7 +57,7 @@ const SCRIPTS = [
   "dev/tests/corpus/rewrite.ts",
   "dev/tools/{databases,fuzz,lint_style,oldest_deno,take_pictures}.ts",
   "dev/tools/compare/{main,check_process}.ts",
-  "dev/tools/evidence/{main,mutant_process,show}.ts",
+  "dev/tools/evidence/{main,show}.ts",
   "dev/tools/mutation/{main,test_process}.ts",
   "workbench/cli/tests/matrix/command_process.ts",
   "workbench/lab/site/main.ts",

@@ -34,29 +34,21 @@ async function report(
   for await (const tally of tallies) {
     addTally(total, tally);
     for (const failure of tally.failures) console.log(failure);
-    // Simulations never wait for I/O, so they would starve the mutants'
-    // processes.
-    await new Promise((resolve) => setTimeout(resolve));
   }
 }
 
-await Promise.all([
-  report(verifyMutants(
-    mutants.filter(({ name }) => selection.test(`mutants/${name}`)),
-    seedCount,
-  )),
-  report(verifyPrograms(
-    programs.filter(({ name }) => selection.test(name)),
-    seedCount,
-  )),
-  report(
-    verifyHistories(
-      HISTORY_MODELS.filter((model) => selection.test(`histories/${model}`)),
-      seedCount,
-    ),
-  ),
-]);
-// One thread can simulate only one run at a time.
+await report(verifyHistories(
+  HISTORY_MODELS.filter((model) => selection.test(`histories/${model}`)),
+  seedCount,
+));
+await report(verifyPrograms(
+  programs.filter(({ name }) => selection.test(name)),
+  seedCount,
+));
+await report(verifyMutants(
+  mutants.filter(({ name }) => selection.test(`mutants/${name}`)),
+  seedCount,
+));
 await report(verifyExplanations(selection, seedCount));
 
 const { runs, findings, causes, steps, facts, faults, marks, failures } = total;

@@ -3,11 +3,18 @@
  *
  * @module
  */
+import { pathToFileURL } from "node:url";
+import { fuzz, isFailure, withScript } from "@glomers/search/fuzz";
+import {
+  completeRun,
+  type RunCase,
+  sequentialRunner,
+} from "@glomers/test-support/runs";
 import { entriesOf } from "../mutants.ts";
 import { type Bug } from "../mutants/bug.ts";
-import { ProjectCopy, root } from "../mutants/planting.ts";
-import { type Tally } from "./tally.ts";
-import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { PROGRAM_SOURCES, ProjectCopy, root } from "../mutants/planting.ts";
+import { searchSpaceOfTarget } from "../targets.ts";
+import { addTally, emptyTally, type Tally, verifyRun } from "./tally.ts";
 
 /** The number of runs within which the fuzzer must find a failure to verify. */
 const MAX_RUNS = 60;
@@ -23,7 +30,11 @@ export async function* verifyMutants(
   if (mutants.length === 0) return;
   const page = await Deno.readTextFile(`${root}/docs/data/mutants.md`);
   const entries = entriesOf(page);
-  await using copy = await ProjectCopy.create();
+  // As in `simulate`, a mutant's unhandled rejection does not end the process.
+  addEventListener("unhandledrejection", (event) => {
+    event.preventDefault();
+    console.error(`unhandled rejection: ${event.reason}`);
+  });
   for (const mutant of mutants) {
     const { name } = mutant;
     const seeds = Array.from(
@@ -33,8 +44,7 @@ export async function* verifyMutants(
     if (detectingRun(entries.get(name) ?? "") > MAX_RUNS) seeds.shift();
     if (seeds.length === 0 || mutant.needsWatchdog) continue;
     if (mutant.beyondClaims !== undefined) continue;
-    await copy.plant(mutant);
-    yield await simulateIn(copy.folder, mutant, seeds);
+    yield await verifyMutant(mutant, seeds);
   }
 }
 
@@ -45,25 +55,33 @@ function detectingRun(entry: string): number {
   return Number(/^\S+ +run +(\d+)/.exec(entry)?.[1] ?? 1);
 }
 
-async function simulateIn(
-  folder: string,
-  { name, target }: Bug,
+/** Fuzzes a mutant with each seed, and verifies the first failure of each search. */
+async function verifyMutant(
+  mutant: Bug,
   seeds: readonly string[],
 ): Promise<Tally> {
-  const { success, stdout } = await new Deno.Command(Deno.execPath(), {
-    args: [
-      "run",
-      ...LOCK_FLAGS,
-      "--allow-all",
-      `--config=${root}/deno.json`,
-      `${folder}/dev/tools/evidence/mutant_process.ts`,
-      `mutants/${name}`,
-      target,
-      `${MAX_RUNS}`,
-      ...seeds,
-    ],
-    stderr: "inherit",
-  }).output();
-  if (!success) throw new Error(`Could not simulate the mutant ${name}.`);
-  return JSON.parse(new TextDecoder().decode(stdout));
+  // Modules are cached by their paths, so each mutant needs a folder of its own.
+  await using copy = await ProjectCopy.create(PROGRAM_SOURCES);
+  await copy.plant(mutant);
+  const total = emptyTally();
+  for (const seed of seeds) {
+    const space = searchSpaceOfTarget(mutant.target, copy.folder, seed);
+    const { default: program } = await import(
+      pathToFileURL(space.base.program).href
+    );
+    const runner = sequentialRunner(program);
+    const results = fuzz(space, runner, (number) => number <= MAX_RUNS);
+    for await (const { job, verdict } of results) {
+      if (!isFailure(verdict)) continue;
+      const options = withScript({ run: job.run, verdict });
+      const subject: RunCase = {
+        kind: "run",
+        name: `mutants/${mutant.name}`,
+        run: () => completeRun(options, program),
+      };
+      addTally(total, await verifyRun(subject, seed));
+      break;
+    }
+  }
+  return total;
 }

@@ -8,12 +8,14 @@ import { type Replacement } from "./bug.ts";
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
+/** The folders that the node programs need. */
+export const PROGRAM_SOURCES: readonly string[] = ["beyond", "lib"];
+
 /** The files and folders of the workspace, besides the programs at its top. */
 const SOURCES: readonly string[] = [
   "deno.json",
   "deno.lock",
-  "beyond",
-  "lib",
+  ...PROGRAM_SOURCES,
   "checkers",
   "workbench",
   "dev",
@@ -52,9 +54,11 @@ export class ProjectCopy {
 
   private constructor(readonly folder: string) {}
 
-  static async create(): Promise<ProjectCopy> {
+  static async create(
+    sources: readonly string[] = SOURCES,
+  ): Promise<ProjectCopy> {
     const folder = await Deno.makeTempDir({ prefix: "mutant-" });
-    for (const path of SOURCES) await copy(path, folder);
+    for (const path of sources) await copy(path, folder);
     for await (const { name, isFile } of Deno.readDir(root)) {
       if (isFile && name.endsWith(".ts")) await copy(name, folder);
     }
