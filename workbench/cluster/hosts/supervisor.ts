@@ -98,6 +98,11 @@ export class Supervisor {
     if (this.#stdout) this.#stdout.hasPrinted = true;
   }
 
+  /** Handles such a message like a printed one, because it names another sender. */
+  sentAsOther(line: string): void {
+    this.#stdout?.receiveLine(line);
+  }
+
   /** Fails the run because the network rejected such a message. */
   undeliverable(line: string, error: unknown): void {
     this.#stdout?.refuseUndeliverable(line, error);

@@ -60,7 +60,7 @@ export class NodeStdout {
     }
     for (const line of lines) {
       if (this.#hasFailed) return;
-      this.#receive(line);
+      this.receiveLine(line);
     }
   }
 
@@ -78,11 +78,12 @@ export class NodeStdout {
     } catch {
       return rest;
     }
-    this.#receive(rest);
+    this.receiveLine(rest);
     return undefined;
   }
 
-  #receive(line: string): void {
+  /** Delivers a message, or reports why the line is not a valid one. */
+  receiveLine(line: string): void {
     let message: Envelope;
     try {
       message = parseEnvelope(line);

@@ -33,3 +33,16 @@ Deno.test("error origin: revealed state that cannot be checked gives no verdict"
   const program: Program = (node) => node.reveal("sums", {});
   await assert.rejects(simulate(run, program), UnusableError);
 });
+
+Deno.test("error origin: a message without a sender fails the node, as in a process", async () => {
+  // The node has no ID before init.
+  const program: Program = (node) =>
+    node.send("lin-kv", { type: "read", key: 1, msg_id: 1 });
+  for (const keepJournal of [false, true]) {
+    const { valid, explanation } = await simulate(run, program, {
+      keepJournal,
+    });
+    assert.equal(valid, false);
+    assert.match(explanation.join("\n"), /src is ""/);
+  }
+});

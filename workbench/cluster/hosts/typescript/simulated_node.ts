@@ -120,6 +120,9 @@ export class SimulatedNode implements NodeHost {
     this.#clock = createFaultyClock(random, options);
     const sent: NodeEvents["sent"] = (src, dest, body, text) => {
       if (body) this.#recorder?.sent(body);
+      if (src !== this.id) {
+        return this.#supervisor.sentAsOther(lineOf(src, dest, body));
+      }
       events.sent(src, dest, undefined, text);
     };
     this.#supervisor = new Supervisor(options.id, { ...events, sent }, {
@@ -316,10 +319,13 @@ export class SimulatedNode implements NodeHost {
         if (!isAlive()) return;
         this.#supervisor.sentDirectly();
         recorder?.sent(JSON.parse(text));
+        if (src !== this.id) {
+          return this.#supervisor.sentAsOther(lineOf(src, dest, text));
+        }
         try {
           this.events.sent(src, dest, undefined, text);
         } catch (error) {
-          this.#reportUndeliverable(src, dest, text, error);
+          this.#supervisor.undeliverable(lineOf(src, dest, text), error);
         }
       },
       sendCopy: sentCopy && ((src, dest, body) => {
@@ -329,7 +335,7 @@ export class SimulatedNode implements NodeHost {
         try {
           sentCopy(src, dest, body);
         } catch (error) {
-          this.#reportUndeliverable(src, dest, stringifyJson(body), error);
+          this.#supervisor.undeliverable(lineOf(src, dest, body), error);
         }
       }),
       log,
@@ -347,18 +353,6 @@ export class SimulatedNode implements NodeHost {
         this.#exit(1);
       },
     };
-  }
-
-  #reportUndeliverable(
-    src: string,
-    dest: string,
-    body: string,
-    error: unknown,
-  ): void {
-    const line = `{"src":${stringifyJson(src)},"dest":${
-      stringifyJson(dest)
-    },"body":${body}}`;
-    this.#supervisor.undeliverable(line, error);
   }
 
   #unlessFrozen(action: () => void): void {
@@ -438,4 +432,11 @@ export class SimulatedNode implements NodeHost {
     this.#disk.crash();
     return Promise.resolve();
   }
+}
+
+/** Returns the line that a process would print, given a body or its JSON. */
+function lineOf(src: string, dest: string, body: string | object): string {
+  const text = typeof body === "string" ? body : stringifyJson(body);
+  const [from, to] = [src, dest].map((id) => stringifyJson(id));
+  return `{"src":${from},"dest":${to},"body":${text}}`;
 }
