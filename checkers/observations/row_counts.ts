@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson } from "@glomers/common";
+import { canonicalJson, countLeading } from "@glomers/common";
 import { type Assumptions } from "../normalize/assumptions.ts";
 import { statedMeaning } from "../normalize/database_meanings.ts";
 import { type Mapping } from "../normalize/mapping.ts";
@@ -149,33 +149,54 @@ function* doubtfulUpdates(
     const changes = accesses.filter(({ row }) => changesExistence(row));
     if (proofs.length > 0 && changes.length === 0) continue;
     const deletes = changes.filter(({ row }) => DELETES.test(row.f));
+    const findsRow = rowFinder(proofs, deletes);
     for (const access of accesses) {
       const { row } = access;
       const report = reports.get(row);
       if (!report || !isUncounted(report) || isSeen(row)) continue;
-      if (!findsRow(access, proofs, deletes)) yield [row, report];
+      if (!findsRow(access)) yield [row, report];
     }
   }
 }
 
-/** Checks whether a row existed before an UPDATE, with no DELETE in between. */
-function findsRow(
-  update: Access,
+/** Returns a test of whether a row existed before an UPDATE, with no DELETE in between. */
+function rowFinder(
   proofs: readonly Access[],
   deletes: readonly Access[],
-): boolean {
-  const { row, transaction } = update;
-  const lastDeleted = deletes
-    .filter((other) =>
-      other.outcome !== "fail" || other.transaction === transaction
-    )
-    .filter(({ start }) => start <= update.end)
-    .reduce((time, { end }) => Math.max(time, end), -Infinity);
-  const precedes = (proof: Access): boolean =>
-    proof.transaction === transaction
-      ? transaction.indexOf(proof.row) < transaction.indexOf(row)
-      : proof.end < update.start;
-  return proofs.some((proof) => proof.start > lastDeleted && precedes(proof));
+): (update: Access) => boolean {
+  const proofsIn = Map.groupBy(proofs, ({ transaction }) => transaction);
+  const deleters = new Set(deletes.map(({ transaction }) => transaction));
+  const effective = deletes.filter(({ outcome }) => outcome !== "fail");
+  const lastDeleteEnd = latestTimes(effective, "start", "end");
+  const lastProofStart = latestTimes(proofs, "end", "start");
+  return ({ row, transaction, start, end }) => {
+    if (deleters.has(transaction)) return false;
+    const ownProof = proofsIn.get(transaction)?.[0];
+    const followsOwnProof = ownProof !== undefined &&
+      transaction.indexOf(ownProof.row) < transaction.indexOf(row);
+    const provenAt = followsOwnProof
+      ? start
+      : lastProofStart((proof) => proof.end < start);
+    return provenAt > lastDeleteEnd((deletion) => deletion.start <= end);
+  };
+}
+
+/**
+ * Returns a binary search for the latest `time` among the early accesses, which
+ * must be a prefix of the accesses when they are sorted by `order`.
+ */
+function latestTimes(
+  accesses: readonly Access[],
+  order: "start" | "end",
+  time: "start" | "end",
+): (isEarly: (access: Access) => boolean) => number {
+  const sorted = accesses.toSorted((a, b) => a[order] - b[order]);
+  const latest = [-Infinity];
+  for (const [i, access] of sorted.entries()) {
+    latest.push(Math.max(latest[i], access[time]));
+  }
+  return (isEarly) =>
+    latest[countLeading(sorted.length, (i) => isEarly(sorted[i]))];
 }
 
 function accessesOf({ transactions, times }: StatementLog): Access[] {

@@ -40,17 +40,16 @@ export function singleReports(
   const acknowledged = new Set(
     writes.filter(isAcknowledged).map(({ recorded }) => recorded.f),
   );
-  const hasResults =
-    writes.some((write) => cellsOf(write, mapping).previous?.value) ||
+  const allCells = writes.map((write) => cellsOf(write, mapping));
+  const hasResults = allCells.some(({ previous }) => previous?.value) ||
     operations.some(({ resultFrom }) => resultFrom !== "value");
   const counted = new Set(
-    writes.filter((write) => countIn(cellsOf(write, mapping).rows)).map((
-      { recorded },
-    ) => recorded.f),
+    writes.filter((_, i) => countIn(allCells[i].rows))
+      .map(({ recorded }) => recorded.f),
   );
-  for (const operation of writes) {
+  for (const [i, operation] of writes.entries()) {
     const { outcome, recorded: { f, response } } = operation;
-    const cells = cellsOf(operation, mapping);
+    const cells = allCells[i];
     if (
       cells.previous?.isImplied && operation.recorded.request === response &&
       !hasResults

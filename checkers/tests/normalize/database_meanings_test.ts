@@ -152,6 +152,16 @@ testScripts("rw-register", "client,txn,op,key,value,rows,rows_matched", [
     `${DELETED} a,,INSERT,x,2 a,,UPDATE,x,3 b,,SELECT,x,2`,
     false,
   ],
+  [
+    "an uncounted UPDATE finds the row that its transaction inserted",
+    `${DELETED} a,2,INSERT,x,2 a,2,UPDATE,x,3 b,,SELECT,x,2`,
+    false,
+  ],
+  [
+    "an uncounted UPDATE may miss the row that its transaction deleted",
+    `a,1,INSERT,x,1 a,2,DELETE,x a,2,UPDATE,x,2 ${UNSEEN}`,
+    /update.uncounted=info/,
+  ],
 ]);
 
 testScripts("register", "client,op,key,value,result", [
