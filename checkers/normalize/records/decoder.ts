@@ -93,6 +93,7 @@ export class Decoder {
   readonly #assumptions: Assumptions;
   readonly #records: readonly EventFields[];
   readonly #resultFields = new Map<string, boolean>();
+  readonly #functionFields = new Map<string, boolean>();
 
   /** @param records the whole file, for the choices that apply to all of it */
   constructor(
@@ -308,7 +309,7 @@ export class Decoder {
       ...fields.filter(({ role }) => role === "type-or-f"),
     ];
     const type = candidates.find((field) =>
-      this.#isEventType(field) && !isStatement(field, fields, this.#mapping)
+      this.#isEventType(field) && !this.#isStatement(field, fields)
     );
     const others = candidates.filter((field) => field !== type);
     const isName = ({ value }: Field) =>
@@ -321,6 +322,30 @@ export class Decoder {
       else field.role = field.role === "type" && hasFunction ? "status" : "f";
     }
     if (type !== undefined) type.role = "type";
+  }
+
+  /** Checks for SQL's `BEGIN` or `END` in the only field that can name the function. */
+  #isStatement(field: Field, fields: readonly Field[]): boolean {
+    const words = this.#mapping.transactionField
+      ? /^(begin|start|end)$/
+      : /^begin$/;
+    const isExtra = ({ role }: Field): boolean =>
+      role === "ignore" ||
+      role === undefined && this.#holdsFunctions(field.path);
+    const isRival = (other: Field): boolean =>
+      other !== field && mayNameFunction(other) && !isExtra(other);
+    return field.role === "type-or-f" && words.test(fold(`${field.value}`)) &&
+      !fields.some(isRival);
+  }
+
+  /** Decides, once per file, whether a field has a word that is not an event type. */
+  #holdsFunctions(path: string): boolean {
+    const hasFunction = ({ [path]: word }: EventFields): boolean =>
+      typeof word === "string" && meaningOfWord(word) === undefined;
+    return this.#functionFields.getOrInsertComputed(
+      path,
+      () => this.#records.some(hasFunction),
+    );
   }
 
   #isEventType(field: Field): boolean {
@@ -554,20 +579,11 @@ function resolveStart(fields: readonly Field[]): void {
   }
 }
 
-/** Checks for SQL's `BEGIN` or `END` in the only field that can name the function. */
-function isStatement(
-  field: Field,
-  fields: readonly Field[],
-  { transactionField }: Mapping,
-): boolean {
-  const words = transactionField ? /^(begin|start|end)$/ : /^begin$/;
-  const mayNameFunction = ({ role, value }: Field): boolean =>
-    role === "f" || role === "type-or-f" ||
+function mayNameFunction({ role, value }: Field): boolean {
+  return role === "f" || role === "type-or-f" ||
     isRecord(value) && !isZeroValue(value) ||
     Array.isArray(value) ||
     role === "type" && meaningOfWord(value) === undefined;
-  return field.role === "type-or-f" && words.test(fold(`${field.value}`)) &&
-    !fields.some((other) => other !== field && mayNameFunction(other));
 }
 
 function fieldIn(record: unknown, name: string): unknown {

@@ -287,3 +287,22 @@ Deno.test("SQL logs: a column that lacks its role is named", async () => {
     ] as const
   ) await assert.rejects(serializability(log), entry);
 });
+
+Deno.test("a nested column does not turn BEGIN into the type of an event", async () => {
+  for (const meta of [{ node: "a" }, ["a"]]) {
+    for (const ignored of [[], ["ignore=meta"]]) {
+      for (const value of [1, null]) {
+        const log = jsonLines(rows(
+          { txn: 1, op: "BEGIN", key: null, meta },
+          { txn: 1, op: "INSERT", value: 1, meta },
+          { txn: 1, op: "COMMIT", key: null, meta },
+          { op: "SELECT", value, meta },
+        ));
+        const { valid, report } = await verdictOn(log, "rw-register", {
+          map: ["transaction=txn", ...ignored],
+        });
+        assert.equal(valid, value === 1, report);
+      }
+    }
+  }
+});
