@@ -22,7 +22,7 @@ import {
   type InterpretedHistory,
   withEntries,
 } from "../normalize/records/interpret.ts";
-import { type CheckResult, combine } from "../result.ts";
+import { anomalyTypes, type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { isPair } from "../util/keyed.ts";
 import { counted } from "@glomers/common";
@@ -182,7 +182,7 @@ export function checkPrepared(prepared: Prepared): CheckResult {
   const isCompact = history instanceof CompactHistory;
   let result = isCompact
     ? checkStandard(history, checker, checkerOptions)
-    : checkEvents({ ...prepared, history });
+    : checkAndExplain({ ...prepared, history });
   if (open) result = withQuestions(result, open);
   if (notes.length > 0) {
     result = { ...result, notes: [...notes, ...result.notes ?? []] };
@@ -192,6 +192,16 @@ export function checkPrepared(prepared: Prepared): CheckResult {
   return result.valid === true && prepared.hasRealTime && !isCompact
     ? explainRealTime(history, checker, options, result)
     : result;
+}
+
+/** Adds the explanations that only the reported result needs. */
+function checkAndExplain(prepared: Prepared<History>): CheckResult {
+  const { checker, history, isVerbatim } = prepared;
+  let result = checkEvents(prepared);
+  if (!isVerbatim && !checker.comparesAsText) {
+    result = withTypes(history, result);
+  }
+  return abridge(withNearbyFaults(history, result));
 }
 
 function checkEvents(
@@ -209,7 +219,10 @@ function checkEvents(
     );
     const isInvalid = (lenient: readonly Ambiguity[]): boolean =>
       isInvalidEitherWay(recording, lenient, checker, checkerOptions);
-    const excuse = result.valid === false
+    const isInDoubt = result.valid === false &&
+      (recording.statements === undefined ||
+        ambiguities.some((ambiguity) => mayExcuse(ambiguity, result)));
+    const excuse = isInDoubt
       ? choicesAmong(ambiguities).find((choice) => !isInvalid(choice))
       : undefined;
     if (excuse !== undefined) {
@@ -229,11 +242,19 @@ function checkEvents(
   if (truncated.length > 0) result = truncatedResult(result, truncated);
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.
-  if (!isVerbatim) {
-    if (!checker.comparesAsText) result = withTypes(history, result);
-    result = requireValues(history, requireSuccess(history, result));
-  }
-  return abridge(withNearbyFaults(history, result));
+  return isVerbatim
+    ? result
+    : requireValues(history, requireSuccess(history, result));
+}
+
+/** Checks whether a violation in a log of statements may depend on an ambiguity. */
+function mayExcuse(
+  { anomaly, entry }: Ambiguity,
+  result: CheckResult,
+): boolean {
+  // Ignoring a whole field can also change which writes took effect.
+  return anomaly === undefined || entry.startsWith("ignore=") ||
+    anomalyTypes(result).includes(anomaly);
 }
 
 /**

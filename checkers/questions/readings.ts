@@ -161,13 +161,22 @@ function asKeyPart(column: Column): Proposal {
   if (schema.keys === "none") {
     return isLikely ? { ...reading, entries: [] } : undefined;
   }
-  const readsOwnWrite = (read: RecordAccess): boolean => {
-    const writers = column.writersOf(read.key, read.value);
-    return isZeroValue(read.value) || writers.length === 0 ||
+  const isOwnValue = (read: RecordAccess, value: unknown): boolean => {
+    const writers = column.writersOf(read.key, value);
+    return isZeroValue(value) || writers.length === 0 ||
       writers.some((write) => sameJson(cell(write), cell(read)));
   };
+  const readsOwnWrites = (read: RecordAccess): boolean => {
+    const { value } = read;
+    // The ends of a list or a set are a cheap sample of its elements.
+    const ends = Array.isArray(value) && !schema.observes
+      ? [value[0], value.at(-1)]
+      : [];
+    return ends.every((element) => isOwnValue(read, element)) &&
+      ("add" in schema.operations || isOwnValue(read, value));
+  };
   const fits = isLikely ||
-    ("add" in schema.operations || reads.every(readsOwnWrite)) &&
+    reads.every(readsOwnWrites) &&
       distinct.size < all.length && !all.map(cell).some(isBlank);
   const splitsKey = (): boolean =>
     Map.groupBy(all, ({ key }) => idOf(key)).values().some((group) =>
