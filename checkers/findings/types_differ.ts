@@ -69,19 +69,16 @@ interface Access {
 function findChangedType(history: History): Draft | undefined {
   const isKeyed = looksKeyed(history);
   const operations = pairs(history);
-  const exact = ({ key = null, value }: Access): string =>
-    canonicalJson([key, value]);
   const untyped = ({ key = null, value }: Access): string =>
     canonicalJson([key, withoutType(canonicalJson(value))]);
-  const written = new Set<string>();
-  const firstWrites = new Map<string, Access>();
-  for (const operation of operations) {
-    for (const write of accessesOf(operation, operation.invoke, isKeyed)) {
-      written.add(exact(write));
-      if (operation.complete?.type === "fail") continue;
-      firstWrites.getOrInsert(untyped(write), write);
-    }
+  const writes = operations.flatMap((operation) =>
+    accessesOf(operation, operation.invoke, isKeyed)
+  );
+  const written = new Map<unknown, Set<unknown>>();
+  for (const { key, value } of writes) {
+    written.getOrInsertComputed(idOf(key), () => new Set()).add(idOf(value));
   }
+  let similarWrites: Map<string, Access[]> | undefined;
   let readCount = 0;
   const changes: Change[] = [];
   for (const operation of operations) {
@@ -90,8 +87,12 @@ function findChangedType(history: History): Draft | undefined {
     const reads = accessesOf(operation, complete, isKeyed);
     if (reads.length > 0) readCount++;
     for (const read of reads) {
-      if (written.has(exact(read))) continue;
-      const write = firstWrites.get(untyped(read));
+      if (written.get(idOf(read.key))?.has(idOf(read.value))) continue;
+      similarWrites ??= Map.groupBy(
+        writes.filter(({ operation }) => operation.complete?.type !== "fail"),
+        untyped,
+      );
+      const write = similarWrites.get(untyped(read))?.[0];
       if (write === undefined) continue;
       if (write.operation.invoke.index > complete.index) continue;
       changes.push({ write, read, complete });
@@ -100,6 +101,13 @@ function findChangedType(history: History): Draft | undefined {
   }
   if (changes.length === 0) return undefined;
   return describeChange(changes[0], changes.length, readCount);
+}
+
+/** Returns a stand-in that is equal for values with the same JSON text. */
+function idOf(value: unknown = null): unknown {
+  if (Number.isFinite(value)) return value;
+  const text = canonicalJson(value);
+  return `${Number(text)}` === text ? Number(text) : text;
 }
 
 /** A read that returned a written value, but with a different type. */

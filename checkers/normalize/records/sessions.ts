@@ -8,7 +8,7 @@
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
-import { signalsOf } from "./parts.ts";
+import { type RecordParts, signalsOf } from "./parts.ts";
 import {
   accessesData,
   isSuccessfulAccess,
@@ -31,10 +31,17 @@ const AUTOCOMMIT_SETTING =
 
 /** Returns a statement's transaction ID as JSON, or "" if it has none. */
 export function idOf({ request, response }: Statement, field: string): string {
-  const [, id = ""] = [request, response]
-    .flatMap((parts) => Object.entries(parts?.kept ?? {}))
-    .find(([name, id]) => id !== null && fold(name) === fold(field)) ?? [];
+  const id = keptValue(request, field) ?? keptValue(response, field) ?? "";
   return id === "" ? "" : canonicalJson(id);
+}
+
+function keptValue(parts: RecordParts | undefined, field: string): unknown {
+  for (const name in parts?.kept) {
+    const value = parts.kept[name];
+    const isField = name === field || fold(name) === fold(field);
+    if (isField && value !== null) return value;
+  }
+  return undefined;
 }
 
 /** Checks for an ID that may stand for none, as 0 does in PostgreSQL's log. */

@@ -23,11 +23,11 @@ const filledFields = (parts: RecordParts): string[] =>
 /** Asks for a statement's own columns before any other could be taken for a time. */
 export function requireColumns(parts: RecordParts, line: number): void {
   const { f, key, value, input } = parts;
-  const verbs = unusedFields(
+  const verbs = f !== undefined ? [] : unusedFields(
     parts,
     (word) => typeof word === "string" && FIRST_WORD.test(word),
   );
-  if (f === undefined && verbs.length > 0) {
+  if (verbs.length > 0) {
     throw unknownField(
       "the record does not name its statement",
       line,
@@ -35,10 +35,10 @@ export function requireColumns(parts: RecordParts, line: number): void {
       verbs,
     );
   }
-  const keys = filledFields(parts);
   const lacksKey = typeof f === "string" && WRITE.test(f) && isNothing(key) &&
     !Array.isArray(value ?? input);
-  if (lacksKey && keys.length > 0) {
+  const keys = lacksKey ? filledFields(parts) : [];
+  if (keys.length > 0) {
     throw unknownField(`the ${f} has no key`, line, "key", keys);
   }
 }
