@@ -168,12 +168,11 @@ function asKeyPart(column: Column): Proposal {
   };
   const readsOwnWrites = (read: RecordAccess): boolean => {
     const { value } = read;
-    // The ends of a list or a set are a cheap sample of its elements.
-    const ends = Array.isArray(value) && !schema.observes
-      ? [value[0], value.at(-1)]
-      : [];
-    return ends.every((element) => isOwnValue(read, element)) &&
-      ("add" in schema.operations || isOwnValue(read, value));
+    if (Array.isArray(value) && !schema.observes) {
+      // The ends of a list or a set are a cheap sample of its elements.
+      return isOwnValue(read, value[0]) && isOwnValue(read, value.at(-1));
+    }
+    return "add" in schema.operations || isOwnValue(read, value);
   };
   const fits = isLikely ||
     reads.every(readsOwnWrites) &&
