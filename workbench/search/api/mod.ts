@@ -4,7 +4,6 @@
  *
  * @module
  */
-export { MessageIndex } from "../explanation/message_index.ts";
 export { type Moment } from "../explanation/moments.ts";
 export { EventRecorder, type RunEvents } from "../run_events.ts";
 export { type TimeQuantiles } from "../run_figures.ts";

@@ -9,7 +9,8 @@ import { isClient } from "@glomers/checkers/history";
 import { stringifyJson } from "@glomers/common";
 import { type Locals, stateAt, type VariableChange } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { MessageIndex, type Moment, type RunEvents } from "@glomers/search";
+import { type Moment, type RunEvents } from "@glomers/search";
+import { MessageIndex } from "@glomers/search/message-index";
 import { type RecordedLocals } from "../protocol.ts";
 import { type LineMarker } from "./line_marker.ts";
 
