@@ -120,9 +120,6 @@ export class SimulatedNode implements NodeHost {
     this.#clock = createFaultyClock(random, options);
     const sent: NodeEvents["sent"] = (src, dest, body, text) => {
       if (body) this.#recorder?.sent(body);
-      if (src !== this.id) {
-        return this.#supervisor.sentAsOther(lineOf(src, dest, body));
-      }
       events.sent(src, dest, undefined, text);
     };
     this.#supervisor = new Supervisor(options.id, { ...events, sent }, {
@@ -278,7 +275,7 @@ export class SimulatedNode implements NodeHost {
   #runtime(incarnation: number, random: Random): Runtime {
     const { scheduler } = this;
     const clock = this.#clock;
-    const { args, warn } = this.options;
+    const { id, args, warn } = this.options;
     const { sentCopy } = this.events;
     const isAlive = () => this.#isAlive(incarnation);
     const recorder = this.#recorder;
@@ -318,10 +315,10 @@ export class SimulatedNode implements NodeHost {
       send: (src, dest, text) => {
         if (!isAlive()) return;
         this.#supervisor.sentDirectly();
-        recorder?.sent(JSON.parse(text));
-        if (src !== this.id) {
+        if (src !== id) {
           return this.#supervisor.sentAsOther(lineOf(src, dest, text));
         }
+        recorder?.sent(JSON.parse(text));
         try {
           this.events.sent(src, dest, undefined, text);
         } catch (error) {
@@ -331,6 +328,9 @@ export class SimulatedNode implements NodeHost {
       sendCopy: sentCopy && ((src, dest, body) => {
         if (!isAlive()) return;
         this.#supervisor.sentDirectly();
+        if (src !== id) {
+          return this.#supervisor.sentAsOther(lineOf(src, dest, body));
+        }
         recorder?.sent(body);
         try {
           sentCopy(src, dest, body);
