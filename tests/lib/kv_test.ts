@@ -410,3 +410,19 @@ Deno.test("kv: concurrent updates that modify an instance as their default both 
   });
   assert.deepEqual(value, { count: 2 });
 });
+
+Deno.test("kv: an update copies null and an object without a prototype beside a 64-bit integer", async () => {
+  const counts = Object.assign(Object.create(null), { total: 0 });
+  const byDefault = { id: 2n ** 63n, owner: null, counts };
+  function increment(value: unknown): unknown {
+    (value as typeof byDefault).counts.total++;
+    return value;
+  }
+  let stored: unknown;
+  await runOnNode(async ({ linKv }) => {
+    await linKv.update("key", increment, byDefault);
+    stored = await linKv.read("key");
+  });
+  assert.deepEqual(stored, { ...byDefault, counts: { total: 1 } });
+  assert.equal(counts.total, 0);
+});
