@@ -40,14 +40,20 @@ export const MIN_AGE = 2000;
 /** A stamp that never matches, for a file that may have changed unnoticed. */
 const UNSETTLED = "recently edited";
 
-/** Builds a bundle in an empty folder. The manifest reports any failure. */
+/**
+ * Builds a bundle in an empty folder. The manifest reports a failure of the
+ * bundler.
+ *
+ * @throws {Error} if the configuration cannot be written, as on a full disk. A
+ * later attempt may succeed and costs little, so no manifest records this.
+ */
 export function build(recipe: Recipe, folder: string): Manifest {
   const { root, entry, otherEntries = [], settings } = recipe;
   const time = Date.now();
   const files = [entry, ...settings];
   let outcome: Pick<Manifest, "script" | "failure" | "outputs">;
+  const flags = recipe.configure(folder);
   try {
-    const flags = recipe.configure(folder);
     const isGenerated = (file: string) => dirname(file) === resolve(folder);
     for (const module of [entry, ...otherEntries]) {
       // A source map would omit modules that only re-export, so use the graph.

@@ -30,12 +30,17 @@ export function cachedBundle(
     try {
       return buildIn(folder, recipe);
     } catch (error) {
-      // Errors of the file system have a code. They only rule out this folder.
-      if (!(error instanceof Error && "code" in error)) throw error;
+      // An error of the file system only rules out this folder.
+      if (!isSystemError(error)) throw error;
     }
   }
   return undefined;
 }
+
+/** Deno gives some errors, such as EFBIG, neither a class nor a code. */
+const isSystemError = (error: unknown): boolean =>
+  error instanceof Error &&
+  ("code" in error || /\(os error \d+\)/.test(error.message));
 
 function buildIn(folder: string, recipe: Recipe): Manifest | undefined {
   const path = manifestPath(recipe, folder);
@@ -50,9 +55,13 @@ function buildIn(folder: string, recipe: Recipe): Manifest | undefined {
     Deno.realPathSync(folder)
   }/${recipe.name}-${Date.now()}-${Deno.pid}`;
   Deno.mkdirSync(output);
-  const manifest = build(recipe, output);
-  if (manifest.script === undefined) {
-    Deno.removeSync(output, { recursive: true });
+  let manifest: Manifest | undefined;
+  try {
+    manifest = build(recipe, output);
+  } finally {
+    if (manifest?.script === undefined) {
+      Deno.removeSync(output, { recursive: true });
+    }
   }
   Deno.writeTextFileSync(`${path}.new`, JSON.stringify(manifest));
   Deno.renameSync(`${path}.new`, path);

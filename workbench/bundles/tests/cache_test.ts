@@ -127,6 +127,22 @@ Deno.test("the cache returns only current bundles", {
     assert.equal(findBundle(recipe, [broken.cache]), undefined);
   });
 
+  await test.step("a failure to write is not remembered", () => {
+    const folder = `${steady.root}full`;
+    const recipe: Recipe = {
+      ...steady.recipe,
+      retryDelay: 3_600_000,
+      configure() {
+        throw new Error("File too large (os error 27)");
+      },
+    };
+    assert.equal(cachedBundle(recipe, [folder]), undefined);
+    assert.deepEqual(
+      Array.from(Deno.readDirSync(folder), ({ name }) => name),
+      ["page.json.lock"],
+    );
+  });
+
   await test.step("a bundle is not reused if a source changed during its build", () => {
     const folders = [`${steady.root}raced`];
     const manifest = cachedBundle({
