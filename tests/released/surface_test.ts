@@ -37,7 +37,7 @@ const FIRST_RELEASE = "79bc596";
 
 const released = Deno.readTextFileSync(`${root}tests/released/surface.txt`)
   .trim().split("\n")
-  // The help omits this word. `command_lines_test.ts` checks that it works.
+  // The help omits this word. `command_lines.ts` checks that it works.
   .filter((entry) => !entry.endsWith(" help: run.sh workbench"))
   // An index signature declares this name. `subclass_test.ts` checks that it works.
   .filter((entry) => !entry.endsWith(".protected readonly parts: Parts"))

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { compareInstallations } from "./command_lines.ts";
 import { DENO_CACHE, UserProjects } from "./user_project.ts";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
@@ -219,6 +220,30 @@ for (
     });
   });
 }
+
+testPackage("every installation gives the same results", async (test) => {
+  const { folder } = await projects.fromArchive();
+  await compareInstallations(test, `${folder}/glomers-${manifest.version}.tgz`);
+});
+
+testPackage("npm pack builds a clone and packs the result", async () => {
+  const clone = projects.empty();
+  await clone.succeed(
+    `mkdir dev && cp -R "${root}dev/package" dev && ` +
+      `cp "${root}package.json" "${root}.gitignore" .`,
+  );
+  // The installation from a Git URL runs the real build, which takes a minute.
+  const { glomers } = manifest.bin;
+  await clone.write(
+    "run.sh",
+    `#!/bin/sh\nmkdir -p dist/bin && echo "$@" >>${glomers}\n`,
+  );
+  await clone.succeed("npm pack && tar -xzf glomers-*.tgz");
+  assert.equal(
+    Deno.readTextFileSync(`${clone.folder}/package/${glomers}`),
+    "deno task package\n",
+  );
+});
 
 testPackage("the pages that the code names are included", async () => {
   const there = await projects.fromArchive();

@@ -109,7 +109,6 @@ export class UserProjects {
     return project;
   }
 
-  /** `dev/tests/command_lines_test.ts` tests an archive packed in a clone. */
   async #installArchive(): Promise<UserProject> {
     const { folder } = await this.fromGit();
     const project = this.empty();

@@ -1,12 +1,13 @@
 /**
  * Runs one table of command lines through a clone, `deno install` and the packed
  * archive, which must all give the same results.
+ *
+ * @module
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { dirname } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore chekc
 
@@ -63,12 +64,7 @@ const INSTALLERS: Readonly<Record<string, string>> = {
   "clone": 'ln -s "$CLONE/run.sh" bin/glomers',
   "deno install": `here=$PWD && cd "$CLONE" && deno install --root "$here" \\
     --global --allow-all --name glomers --config deno.json glomers.ts`,
-  // Packing rewrites dist/, so it happens in a copy.
-  "archive": `mkdir copy
-    (cd "$CLONE" && git ls-files -co --exclude-standard | tar -cf - -T -) |
-      tar -xf - -C copy
-    (cd copy && npm pack)
-    npm install --offline --global --prefix "$PWD" ./copy/*.tgz`,
+  "archive": 'npm install --offline --global --prefix "$PWD" ./glomers.tgz',
 };
 
 const PREPARE = `mkdir bin work && cd work
@@ -92,13 +88,16 @@ function shell(folder: string, script: string) {
   return { status, output: stdout + stderr };
 }
 
-Deno.test("commands: every installation gives the same results", {
-  ignore: !TRIES_ALL,
-}, async (test) => {
+/** Runs each command line in each installation, as a step of a test. */
+export async function compareInstallations(
+  test: Deno.TestContext,
+  archive: string,
+): Promise<void> {
   const firstOutputs = new Map<string, string>();
   for (const [name, installer] of Object.entries(INSTALLERS)) {
     const folder = Deno.makeTempDirSync();
     try {
+      Deno.copyFileSync(archive, `${folder}/glomers.tgz`);
       for (const script of [PREPARE, installer]) {
         const { status, output } = shell(folder, script);
         assert.equal(status, 0, output);
@@ -125,4 +124,4 @@ Deno.test("commands: every installation gives the same results", {
       Deno.removeSync(folder, { recursive: true });
     }
   }
-});
+}
