@@ -3,27 +3,55 @@
  *
  * @module
  */
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import { findStage, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { simulate } from "@glomers/cluster/run";
 import { figuresOfRun } from "../../run_figures.ts";
-import { inOrder, type Seeds } from "../../seeds.ts";
+import { inOrder, runOne, type Seeds } from "../../seeds.ts";
 import { failsStage, seedCount } from "../../exercises/check_stage.ts";
 import { stageJob } from "../../exercises/stage_jobs.ts";
 import { type SeedJob, type Verdict, verdictOf } from "../../verdict.ts";
 
+async function perform(
+  program: Program,
+  { run, faultPlan, want }: SeedJob,
+): Promise<Verdict> {
+  const simulation = await simulate(run, program, { faultPlan });
+  return {
+    ...verdictOf(simulation),
+    figures: want === "figures" ? figuresOfRun(simulation) : undefined,
+  };
+}
+
 /** Returns a runner that ignores each job's path and simulates `program`. */
 export function runnerOf(program: Program): Seeds {
-  async function run(job: SeedJob): Promise<Verdict> {
-    const simulation = await simulate(job.run, program, {
-      faultPlan: job.faultPlan,
-    });
-    return {
-      ...verdictOf(simulation),
-      figures: job.want === "figures" ? figuresOfRun(simulation) : undefined,
-    };
+  return { all: (jobs) => inOrder(jobs, (job) => perform(program, job), 1) };
+}
+
+/** The jobs that each program has performed, with their verdicts. */
+const performed = new Map<Program, [SeedJob, Verdict][]>();
+
+/**
+ * Returns a runner that reuses the verdicts of earlier tests, because stages such
+ * as 3d and 3e have the same runs. A replay needs {@linkcode runnerOf} instead.
+ */
+export function cachingRunnerOf(program: Program): Seeds {
+  const earlier = performed.getOrInsert(program, []);
+  async function performOnce(
+    { run, faultPlan, want }: SeedJob,
+  ): Promise<Verdict> {
+    const job = { run, faultPlan, want };
+    for (const [other, verdict] of earlier) {
+      if (other.run.seed !== run.seed) continue;
+      if (isDeepStrictEqual(other, job)) return verdict;
+    }
+    const verdict = await perform(program, job);
+    earlier.push([job, verdict]);
+    return verdict;
   }
-  return { all: (jobs) => inOrder(jobs, run, 1) };
+  return { all: (jobs) => inOrder(jobs, performOnce, 1) };
 }
 
 /** Imports a program by its path from the project root. */
@@ -47,11 +75,10 @@ export async function firstFailure(
   program: Program,
   count: number = seedCount(stage, true),
 ): Promise<Verdict | undefined> {
-  const jobs = Array.from({ length: count }, (_, index) => ({
-    ...stageJob(stage, "node.ts", index + 1),
-    number: index + 1,
-  }));
-  for await (const [{ number }, verdict] of runnerOf(program).all(jobs)) {
+  const runner = cachingRunnerOf(program);
+  for (let number = 1; number <= count; number++) {
+    const job = stageJob(stage, "node.ts", number);
+    const verdict = await runOne(runner, job) ?? assert.fail();
     if (failsStage(verdict, number)) return verdict;
   }
   return undefined;

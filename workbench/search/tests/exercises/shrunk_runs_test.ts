@@ -11,7 +11,7 @@ import { EXTREMES } from "../../exercises/stage_jobs.ts";
 import { reduceFailure, sizeOfFailure } from "../../reduce_failure.ts";
 import { runOne } from "../../seeds.ts";
 import { wrongAnswers } from "./answers/answers.ts";
-import { programAt, runnerOf } from "./runner.ts";
+import { cachingRunnerOf, programAt, runnerOf } from "./runner.ts";
 
 /** A smaller budget than a stage's, because there are so many answers. */
 const RUNS = 200;
@@ -23,7 +23,7 @@ async function assertSameFailure(id: string, program: Program): Promise<void> {
   const { exercise, stage } = findStage(id) ?? assert.fail(id);
   const { first, smallest } = await checkStage(stage, {
     program: "node.ts",
-    runner: runnerOf(program),
+    runner: cachingRunnerOf(program),
     level: "strict",
     stopAtFirstFailure: true,
     reduce: (found) => reduceFailure(found, runnerOf(program), { runs: RUNS }),

@@ -10,7 +10,12 @@ import { EXTREMES } from "../../exercises/stage_jobs.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
 import { tries, TRIES_ALL } from "@glomers/test-support";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
-import { firstFailure, programAt, runnerOf, stageNamed } from "./runner.ts";
+import {
+  cachingRunnerOf,
+  firstFailure,
+  programAt,
+  stageNamed,
+} from "./runner.ts";
 
 const PROGRAM = "node.ts";
 
@@ -24,7 +29,7 @@ function check(stage: Stage, program: Program): Promise<StageResult> {
     seeds: Math.min(stage.seeds, EXTREMES + tries(stage.seeds)),
   }, {
     program: PROGRAM,
-    runner: runnerOf(program),
+    runner: cachingRunnerOf(program),
   });
 }
 
