@@ -36,12 +36,13 @@ function writeWrapper(path: string, command: readonly string[]): void {
 
 // The interpreters report their own paths, because the program on PATH may be a
 // version manager's shim, which takes longer to start than a short run lasts.
-export const pythonNode = (script: string): Runtime => ({
+export const pythonNode = (script: string, ...flags: string[]): Runtime => ({
   name: "Python",
   tools: ["linux-x64", "python3"],
   build: (executable) =>
     writeWrapper(executable, [
       execute("python3", "-c", "import sys; print(sys.executable)"),
+      ...flags,
       source(script),
     ]),
 });

@@ -5,7 +5,8 @@ import { needs, pythonNode, tracedRun } from "@glomers/test-support/system";
 import { simulate } from "../../../run/run.ts";
 import { type TestResult } from "../../../run/test_result.ts";
 
-const NODE = pythonNode("sqlite_node.py");
+// Without -S, each of the many restarts would scan the installed packages.
+const NODE = pythonNode("sqlite_node.py", "-S");
 /** A load under which many kills interrupt a commit. */
 const FLAGS = "-w g-set --node-count 1 --rate 40 --time-limit 3 --disk " +
   "--disk-latency 5 --nemesis kill --nemesis-schedule random --nemesis-interval 0.3";
