@@ -49,7 +49,7 @@ export interface PageSettings {
 const SIZE = { width: 1440, height: 900 };
 
 /** The timeout for page operations, in ms. */
-const TIMEOUT = 120_000;
+export const TIMEOUT = 120_000;
 
 /** The URLs that a browser resolves without a file or the network. */
 const IN_MEMORY = /^(data|blob):/;

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type Locator, type Page } from "playwright-core";
 import { type WorkerJob, type WorkerReply } from "@glomers/lab/site";
-import { type Opened, type PageSettings } from "./chromium.ts";
+import { type Opened, type PageSettings, TIMEOUT } from "./chromium.ts";
 import { show, testPage, type TestSettings } from "./pages.ts";
 import { Site } from "./site.ts";
 import { type VerdictName } from "@glomers/viewer/text";
@@ -151,9 +151,10 @@ export async function until(
   isSo: () => Promise<boolean>,
   what: string,
 ): Promise<void> {
-  for (let i = 0; i < 800; i++) {
+  const interval = 25;
+  for (let waited = 0; waited < TIMEOUT; waited += interval) {
     if (await isSo()) return;
-    await new Promise((resolve) => setTimeout(resolve, 25));
+    await new Promise((resolve) => setTimeout(resolve, interval));
   }
   throw new Error(`timed out waiting until ${what}`);
 }

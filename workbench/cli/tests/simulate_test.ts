@@ -28,6 +28,9 @@ const FAILING =
   `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts ` +
   "--node-count 3 --rate 20 --time-limit 5 --p-loss 0.1";
 
+/** The default number of runs, without the default limit of CPU time. */
+const SHRINK = "--shrink --shrink-runs 4000";
+
 /** Runs the command as a subprocess, as a user would. */
 async function inProcesses(args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
@@ -189,7 +192,7 @@ Deno.test("simulate: a replay leaves a store folder as a real run does", async (
 });
 
 Deno.test("simulate: --shrink finds a small run with the same failure", async () => {
-  const { code, out } = await simulate(`${FAILING} --seed base/1 --shrink`);
+  const { code, out } = await simulate(`${FAILING} --seed base/1 ${SHRINK}`);
   assert.equal(code, 1, out);
   const small = replayOf(out);
   assert.match(small, /--keep-ops/);
@@ -221,7 +224,7 @@ Deno.test("simulate: --shrink removes steps of a fault script and prints the rem
   try {
     const { code, json } = await simulateJson(
       `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3 ` +
-        `--rate 10 --time-limit 3 --seed hand --shrink --fault-script ${file}`,
+        `--rate 10 --time-limit 3 --seed hand ${SHRINK} --fault-script ${file}`,
     );
     assert.equal(code, 1);
     const { file: name, text: script } = json.faultScript;
@@ -241,7 +244,7 @@ Deno.test("simulate: --shrink never ends with more faults or operations than it 
   // Another seed could fail through a partition instead of message loss, but
   // that run would not be smaller.
   const { code, json: { before, after, anomalyCounts } } = await simulateJson(
-    `${FAILING} --nemesis partition,pause --nemesis-schedule random --seed c --shrink`,
+    `${FAILING} --nemesis partition,pause --nemesis-schedule random --seed c ${SHRINK}`,
   );
   assert.equal(code, 1);
   assert.deepEqual([before.faults, after.faults], [0, 0]);

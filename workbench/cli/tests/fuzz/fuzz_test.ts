@@ -246,7 +246,7 @@ Deno.test(
   () =>
     withStore({}, async (folder) => {
       const flags =
-        `-w broadcast --bin ${root}examples/broadcast.py --nemesis partition --node-count 2 --time-limit 2 --runs 50 --shrink-time 2`;
+        `-w broadcast --bin ${root}examples/broadcast.py --nemesis partition --node-count 2 --time-limit 2 --runs 50 --shrink-runs 20`;
       const { code, text } = await glomers(
         folder,
         `fuzz ${flags} --seed test --no-report --json`,
@@ -365,7 +365,7 @@ Deno.test(
       };
       const { savedAs, replay, path } = await search(
         gossiper(300, 1),
-        "--p-loss 0.1 --runs 200 --save-failure",
+        "--p-loss 0.1 --runs 200 --save-failure --shrink-runs 4000 --jobs 1",
       );
       assert.match(
         savedAs,

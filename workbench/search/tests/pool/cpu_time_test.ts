@@ -10,17 +10,13 @@ import { afterCpuTime, startCpuStopwatch } from "../../pool/cpu_time.ts";
 import { folderWith, needs } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
 
-/**
- * Runs a shell command with a CPU limit of 0.2 s, and returns its duration in
- * seconds.
- */
-async function secondsUntilExit(code: string): Promise<number> {
+/** Runs a shell command, and returns whether a CPU limit in seconds ends it. */
+async function reachesLimit(code: string, limit: number): Promise<boolean> {
   const process = new Deno.Command("sh", { args: ["-c", code] }).spawn();
-  const begin = performance.now();
-  const cancel = afterCpuTime(process.pid, 0.2, () => process.kill());
-  await process.status;
+  const cancel = afterCpuTime(process.pid, limit, () => process.kill());
+  const { signal } = await process.status;
   cancel();
-  return (performance.now() - begin) / 1000;
+  return signal === "SIGTERM";
 }
 
 Deno.test({
@@ -49,12 +45,12 @@ Deno.test(
   },
   async () => {
     const [waiting, looping, idle] = await Promise.all([
-      secondsUntilExit("exec sleep 1"),
-      secondsUntilExit("while :; do :; done"),
-      secondsUntilExit("exec sleep 60"),
+      reachesLimit("exec sleep 2", 1),
+      reachesLimit("ulimit -t 60; while :; do :; done", 0.2),
+      reachesLimit("exec sleep 60", 0.2),
     ]);
-    if (Deno.build.os === "linux") assert.ok(waiting > 0.9, `${waiting}`);
-    assert.ok(looping < 60 && idle < 60);
+    if (Deno.build.os === "linux") assert.equal(waiting, false);
+    assert.deepEqual([looping, idle], [true, true]);
   },
 );
 
