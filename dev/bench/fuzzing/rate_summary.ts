@@ -12,7 +12,7 @@ export interface Sample {
 }
 
 /** The working tree, and the release with which it is compared. */
-export type Side = "ours" | "theirs";
+type Side = "ours" | "theirs";
 
 /** The searches for one bug, with one sample per seed. */
 export interface BugSamples extends Readonly<Record<Side, readonly Sample[]>> {
