@@ -42,6 +42,9 @@ const SIZES = {
   chaotic: ["--node-count=3", "--rate=15"],
 };
 
+/** After a restart, a Kafka client polls nothing until its next rare `assign`. */
+const KAFKA_RATE = "--rate=90";
+
 const withArguments = (claims: Claims, text: string): Claims => ({
   ...claims,
   nodeArguments: text.split(" "),
@@ -116,6 +119,9 @@ async function findProblems(
   const options = parseRun(argumentsOf({ ...claims, faults }, [
     ...SETTINGS.split(" "),
     ...SIZES[manner],
+    ...manner === "orderly" && claims.program === "kafka.ts"
+      ? [KAFKA_RATE]
+      : [],
     `--seed=${seed}`,
   ]));
   const plan = claims.faults.includes("kill")
