@@ -16,6 +16,7 @@ import { usesLibrary } from "../../executables/script_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";
+import { RunError } from "@glomers/common";
 import { UnusableError } from "../../errors.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "../../output/log_limit.ts";
@@ -112,7 +113,7 @@ export class ProcessNode implements NodeHost {
         detached: true, // Use a new process group, so children can be killed too.
       }).spawn();
     } catch (error) {
-      throw new UnusableError(
+      throw new RunError(
         `Node ${this.id}: can't start ${bin}: ${explainStartError(bin, error)}`,
       );
     }
