@@ -23,9 +23,8 @@ import {
 } from "@glomers/search/explain";
 import { ignoringLimits, startCpuStopwatch } from "@glomers/search/pool";
 import {
+  defaultShrinkRuns,
   FAILURE_CPU_SECONDS,
-  SHRINK_RUNS,
-  TRACED_SHRINK_RUNS,
 } from "@glomers/search/shrink-budget";
 import { inform } from "@glomers/terminal";
 import { ProgressLine } from "@glomers/terminal/streams";
@@ -136,7 +135,7 @@ export function shrinkFurtherCommand(
   { shrinkRuns = 0 }: ShrinkLimits,
 ): string | undefined {
   if (stoppedBy === undefined || stoppedBy === "replay") return undefined;
-  const usual = run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS;
+  const usual = defaultShrinkRuns(run);
   // The same budget could end before it reaches a candidate that was not tried.
   const runs = (stoppedBy === "runs" ? 2 : 1) * Math.max(usual, shrinkRuns);
   return simulateCommandFor(run, ["--shrink", "--shrink-runs", `${runs}`]);

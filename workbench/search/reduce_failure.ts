@@ -26,7 +26,7 @@ import {
   stepsOf,
   withScript,
 } from "./shrink/failing_run.ts";
-import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "./shrink/default_budget.ts";
+import { defaultShrinkRuns } from "./shrink/default_budget.ts";
 import { needsEveryPart, shrink } from "./shrink/shrink.ts";
 import { Shrinker } from "./shrink/shrinker.ts";
 import { type StopReason } from "./shrink/stop_reason.ts";
@@ -134,7 +134,7 @@ export async function reduceFailure(
 ): Promise<ReducedFailure> {
   if (!isReducible(found, options)) return { ...replayable(found), runs: 0 };
   const {
-    runs = found.run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS,
+    runs = defaultShrinkRuns(found.run),
     seconds = Infinity,
     graceSeconds = Infinity,
     stopwatch = startStopwatch(),

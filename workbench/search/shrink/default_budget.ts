@@ -10,3 +10,8 @@ export const SHRINK_RUNS = 4000;
 export const TRACED_SHRINK_RUNS = 200;
 /** The CPU seconds that a command spends on a failure, unless the user sets a limit. */
 export const FAILURE_CPU_SECONDS = 30;
+
+/** Returns the number of runs for shrinking a run of this kind of program. */
+export const defaultShrinkRuns = (
+  { isExecutable }: { readonly isExecutable?: boolean },
+): number => isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS;
