@@ -33,6 +33,19 @@ export const programFlags = (
   variant,
 ];
 
+/** Returns the arguments of a search for one variant of a protocol. */
+export const searchFlags = (
+  protocol: Protocol,
+  variant: string,
+  seed: string,
+  project?: string,
+): string[] => [
+  ...protocol.claims.split(" "),
+  "--seed",
+  seed,
+  ...programFlags(protocol, variant, project),
+];
+
 const CLAIMS =
   "-w lin-kv --disk --nemesis partition,kill,pause --p-loss 0.1 --p-duplicate 0.05";
 

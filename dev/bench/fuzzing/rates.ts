@@ -13,7 +13,7 @@ import { ROOT } from "../peers/commands.ts";
 import { atLeast, atMost, type Row } from "../row.ts";
 import { heldOutProtocols } from "./held_out.ts";
 import { onAllCores } from "./median_time.ts";
-import { NODES, programFlags, type Protocol, protocols } from "./protocols.ts";
+import { NODES, type Protocol, protocols, searchFlags } from "./protocols.ts";
 import type { SearchRequest } from "./rate_process.ts";
 import {
   type BugSamples,
@@ -66,10 +66,7 @@ async function startFuzzer(
     seed: string,
     limit: number = LIMIT,
   ): Promise<Sample> {
-    const flags = [
-      ...`${protocol.claims} --seed ${variant}-${seed}`.split(" "),
-      ...programFlags(protocol, variant, folder),
-    ];
+    const flags = searchFlags(protocol, variant, `${variant}-${seed}`, folder);
     const sample = await process.ask({ flags, duration, limit });
     if (sample === undefined) {
       throw new Error(`the search with ${flags.join(" ")} crashed`);

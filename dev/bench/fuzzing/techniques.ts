@@ -5,19 +5,14 @@
  * @module
  */
 import { isFailure, parseSearchSpace } from "@glomers/search/fuzz";
-import { programFlags, protocols } from "./protocols.ts";
+import { protocols, searchFlags } from "./protocols.ts";
 import { timedSearch } from "./timed_search.ts";
 
 const [limit = "30", ...names] = Deno.args;
 for (const protocol of protocols) {
   for (const bug of protocol.bugs) {
     if (names.length > 0 && !names.includes(bug)) continue;
-    const flags = [
-      ...protocol.claims.split(" "),
-      "--seed",
-      bug,
-      ...programFlags(protocol, bug),
-    ];
+    const flags = searchFlags(protocol, bug, bug);
     const results = timedSearch(parseSearchSpace(flags), Number(limit));
     const table: Record<string, { failures: number; ms: number }> = {};
     let previous = 0;

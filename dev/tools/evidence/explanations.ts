@@ -12,7 +12,7 @@ import { type ReducedFailure, reduceFailure } from "@glomers/search/explain";
 import { fuzz, isFailure, parseSearchSpace } from "@glomers/search/fuzz";
 import { verifyExplanation } from "@glomers/test-support/evidence";
 import { completeRun, sequentialRunner } from "@glomers/test-support/runs";
-import { programFlags, protocols } from "../../bench/fuzzing/protocols.ts";
+import { protocols, searchFlags } from "../../bench/fuzzing/protocols.ts";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
 import { type Tally, tallyOf } from "./tally.ts";
 
@@ -26,8 +26,6 @@ export async function* verifyExplanations(
   selection: RegExp,
   seedCount: number,
 ): AsyncGenerator<Tally> {
-  // As in `simulate`, a node's unhandled rejection ends only its handler.
-  addEventListener("unhandledrejection", (event) => event.preventDefault());
   for (const answer of wrongAnswers) {
     const { stages: [id], program } = answer;
     const name = `explanations/answers/${id}/${answer.name}`;
@@ -50,11 +48,11 @@ export async function* verifyExplanations(
       const name = `explanations/bugs/${protocol.name}/${bug}`;
       if (!selection.test(name)) continue;
       for (let i = 0; i < seedCount; i++) {
-        const seed = `--seed ${bug}-${i}`;
-        yield* verifyBug(`${name} ${seed}`, [
-          ...`${protocol.claims} ${seed}`.split(" "),
-          ...programFlags(protocol, bug),
-        ]);
+        const seed = `${bug}-${i}`;
+        yield* verifyBug(
+          `${name} --seed ${seed}`,
+          searchFlags(protocol, bug, seed),
+        );
       }
     }
   }

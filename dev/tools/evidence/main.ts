@@ -45,6 +45,11 @@ await report(verifyPrograms(
   programs.filter(({ name }) => selection.test(name)),
   seedCount,
 ));
+// As in `simulate`, a node's unhandled rejection ends only its handler.
+addEventListener("unhandledrejection", (event) => {
+  event.preventDefault();
+  console.error(`unhandled rejection: ${event.reason}`);
+});
 await report(verifyMutants(
   mutants.filter(({ name }) => selection.test(`mutants/${name}`)),
   seedCount,

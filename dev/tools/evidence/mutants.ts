@@ -30,11 +30,6 @@ export async function* verifyMutants(
   if (mutants.length === 0) return;
   const page = await Deno.readTextFile(`${root}/docs/data/mutants.md`);
   const entries = entriesOf(page);
-  // As in `simulate`, a mutant's unhandled rejection does not end the process.
-  addEventListener("unhandledrejection", (event) => {
-    event.preventDefault();
-    console.error(`unhandled rejection: ${event.reason}`);
-  });
   for (const mutant of mutants) {
     const { name } = mutant;
     const seeds = Array.from(
@@ -69,7 +64,8 @@ async function verifyMutant(
     const { default: program } = await import(
       pathToFileURL(space.base.program).href
     );
-    const runner = sequentialRunner(program);
+    // With a size of 0, no run is started ahead of the failure.
+    const runner = sequentialRunner(program, 0);
     const results = fuzz(space, runner, (number) => number <= MAX_RUNS);
     for await (const { job, verdict } of results) {
       if (!isFailure(verdict)) continue;
