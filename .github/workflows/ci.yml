@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [static, evidence, tests, searches, processes]
+        job: [static, evidence, searches, processes, tests]
     steps:
       - uses: actions/checkout@v7
         with:
