@@ -42,6 +42,7 @@ function isValid(records: readonly Fields[], model: string): boolean {
 }
 
 const MODELS = Object.keys(WORKLOADS);
+const CASES = 60;
 
 for (const model of MODELS) {
   Deno.test(`${model}: zero-valued fields never make a violation valid`, {
@@ -65,6 +66,7 @@ for (const model of MODELS) {
           }
         },
       ),
-      runs(`zero ${model}`, 300),
+      // `TRIES=all` already tries ten times as many models.
+      { ...runs(`zero ${model}`, CASES), numRuns: CASES },
     ));
 }

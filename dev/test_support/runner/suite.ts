@@ -16,10 +16,8 @@ import { writeThreads } from "./threads.ts";
 
 const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
 
-/**
- * One more thread than there are cores, because many tests spend time waiting.
- */
-const THREADS = navigator.hardwareConcurrency + 1;
+/** More threads than there are cores, because many tests spend time waiting. */
+const THREADS = navigator.hardwareConcurrency + 2;
 
 /** The flags of `deno test` whose output is printed as it is. */
 const OWN_FORMAT =
@@ -31,8 +29,12 @@ const INTERACTIVE = /^--(watch|inspect)/;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 const INTERRUPTED = "The run was interrupted.";
 
-/** A history lives as long as its run, so a small heap would keep copying it. */
-const HEAP_FLAG = "--v8-flags=--min-semi-space-size=32";
+/**
+ * A history lives as long as its run, so a small heap would keep copying it. The
+ * other cores run tests of their own, so they cannot help with a collection.
+ */
+const HEAP_FLAG = "--v8-flags=--min-semi-space-size=32," +
+  "--initial-old-space-size=256,--single-threaded-gc";
 
 export interface Suite {
   /** The test files that share threads. */
