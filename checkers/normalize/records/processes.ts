@@ -110,7 +110,8 @@ export class Processes {
     const names = [...this.#byName].slice(0, NAMES_SHOWN)
       .map(([name, number]) => `${name} is ${this.#highest - number}`);
     if (this.#byName.size > NAMES_SHOWN) names.push("...");
-    log.observeRoutine(`Named processes are numbered: ${names.join(", ")}.`);
+    // This note is not routine, because findings show only the numbers.
+    log.observe(`Named processes are numbered: ${names.join(", ")}.`);
   }
 }
 

@@ -12,11 +12,11 @@ Deno.test("check: routine readings share one line, and warnings keep theirs", as
   using folder = new CheckFolder().write(
     "log.csv",
     "client,txn,op,key,value,start_ms,end_ms,status,zone",
-    "ann,1,INSERT,x,1,0,1,success,east",
-    "ann,1,SELECT,x,1,2,3,success,east",
-    "ann,1,COMMIT,,,4,5,success,east",
-    "bob,2,BEGIN,,,6,7,success,east",
-    "bob,2,SELECT,x,1,8,9,success,east",
+    "0,1,INSERT,x,1,0,1,success,east",
+    "0,1,SELECT,x,1,2,3,success,east",
+    "0,1,COMMIT,,,4,5,success,east",
+    "1,2,BEGIN,,,6,7,success,east",
+    "1,2,SELECT,x,1,8,9,success,east",
   );
   const args = ["log.csv", "--model=rw-register", "--map=transaction=txn"];
   const printed = notesIn(await folder.check(...args, "--no-report"));
@@ -27,4 +27,15 @@ Deno.test("check: routine readings share one line, and warnings keep theirs", as
   assert.ok(warnings.every((note) => details.includes(note)));
   assert.ok(details.length > printed.length);
   await wording.assert(t, printed.join("\n"));
+});
+
+Deno.test("check: a finding can be traced to a named client", async () => {
+  using folder = new CheckFolder().write(
+    "log.csv",
+    "client,op,value,start_ms,end_ms,status",
+    "ann,write,1,0,1,ok",
+    "bob,read,2,2,3,ok",
+  );
+  const { out } = await folder.check("log.csv", "--no-report");
+  assert.match(out, /^Client 1 read 2\b.*\bbob is 1\b/ms);
 });
