@@ -18,6 +18,7 @@ export const RELEASES: readonly string[] = [
   "44478b2c",
   "f77e98e1",
   "abb4aac6",
+  "126f4e3e",
 ];
 
 /** Returns the text of a file, whose path is relative to the project's root. */

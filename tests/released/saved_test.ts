@@ -6,7 +6,7 @@ import { folderWith, needs } from "@glomers/test-support/system";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-const releases = ["f77e98e1", "abb4aac6"];
+const releases = ["f77e98e1", "abb4aac6", "126f4e3e"];
 const searches = [
   {
     workload: "broadcast",

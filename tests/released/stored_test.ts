@@ -137,6 +137,7 @@ const disks = [
   { commit: "44478b2c", lastWrite: 1 },
   { commit: "f77e98e1", lastWrite: 0 },
   { commit: "abb4aac6", lastWrite: 0 },
+  { commit: "126f4e3e", lastWrite: 2 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -190,6 +191,8 @@ const runs = [
   { of: "f77e98e1", name: "broadcast", operations: 18, messages: 101 },
   { of: "abb4aac6", name: "lin-kv", operations: 51, messages: 358 },
   { of: "abb4aac6", name: "broadcast", operations: 13, messages: 75 },
+  { of: "126f4e3e", name: "lin-kv", operations: 44, messages: 290 },
+  { of: "126f4e3e", name: "broadcast", operations: 20, messages: 103 },
 ];
 
 for (const { of, name, operations, messages } of runs) {

@@ -1,5 +1,5 @@
 /**
- * Upgrades a cluster of each program from each of the last two releases, one
+ * Upgrades a cluster of each program from every release since 1.1.0, one
  * node at a time and under load. A configuration that does not tolerate kills
  * cannot be restarted, so it runs both releases side by side instead.
  *
@@ -161,7 +161,10 @@ async function releasedBuild(commit: string, path: string): Promise<Build> {
   return build;
 }
 
-for (const commit of RELEASES.slice(-2)) {
+/** Release 1.1.0, the oldest from which a running cluster can be upgraded. */
+const OLDEST = "f77e98e1";
+
+for (const commit of RELEASES.slice(RELEASES.indexOf(OLDEST))) {
   for (const [name, claims] of rows) {
     Deno.test(
       `upgrade: ${name} keeps its guarantees and data with nodes of ${commit}`,
