@@ -1,4 +1,4 @@
-/** Checks that the failures saved by earlier releases still find their bugs. */
+/** Checks that the failures saved by earlier releases still work. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -20,6 +20,18 @@ const searches = [
   },
 ];
 
+/** Runs a search that tries the saved failures and one random run. */
+const fuzz = (cwd: string, flags: readonly string[]) =>
+  spawnSync(`${root}run.sh`, [
+    "fuzz",
+    ...flags,
+    "--seed=saved",
+    "--runs=1",
+    "--shrink-runs=0",
+    "--no-report",
+    "--json",
+  ], { cwd, encoding: "utf8" });
+
 for (const commit of releases) {
   for (const { workload, program, faults } of searches) {
     Deno.test(
@@ -27,17 +39,12 @@ for (const commit of releases) {
       needs("TRIES=all"),
       () => {
         using folder = folderWith({});
-        const { status, stdout, stderr } = spawnSync(`${root}run.sh`, [
-          "fuzz",
+        const { status, stdout, stderr } = fuzz(folder.path, [
           `--workload=${workload}`,
           `--program=${root}${program}`,
           `--failures-dir=${root}tests/released/${commit}/saved/${workload}`,
           ...faults,
-          "--runs=1",
-          "--shrink-runs=0",
-          "--no-report",
-          "--json",
-        ], { cwd: folder.path, encoding: "utf8" });
+        ]);
         assert.equal(status, 1, stderr);
         const { savedFailures, reproduced } = JSON.parse(stdout);
         assert.equal(savedFailures[0].status, "failed");
@@ -46,3 +53,24 @@ for (const commit of releases) {
     );
   }
 }
+
+Deno.test(
+  "released: failures saved by 1.2.0 pass with a correct node, and share one note",
+  needs("TRIES=all"),
+  () => {
+    const saved = Deno.readTextFileSync(
+      `${root}tests/released/abb4aac6/saved/broadcast/lost-53b628d8.json`,
+    );
+    using folder = folderWith({ "a.json": saved, "b.json": saved });
+    const { status, stdout } = fuzz(folder.path, [
+      "--workload=broadcast",
+      `--program=${root}broadcast.ts`,
+      "--nemesis=partition",
+      "--failures-dir=.",
+    ]);
+    assert.equal(status, 0, stdout);
+    const { savedFailures: [a, b], notes } = JSON.parse(stdout);
+    assert.deepEqual([a.status, b.status], ["passed", "passed"]);
+    assert.equal(notes.join().match(/--disk-size/g).length, 1);
+  },
+);

@@ -23,7 +23,7 @@ import {
   formatOutcomes,
   gapOf,
   retrySaved,
-  type SavedOutcome,
+  type SavedResults,
 } from "./retry_saved.ts";
 import { readSavedFiles } from "./saved_files.ts";
 import { type SearchContext } from "./search_context.ts";
@@ -77,12 +77,13 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
       groups.set(kind, { first: failed, seconds, shrink, count: 1 });
     }
   };
-  const { outcomes, failures } = await retrySaved(
+  const saved = await retrySaved(
     context,
     files,
     pool,
     progress,
   );
+  const { outcomes, failures } = saved;
   for (const failed of failures) {
     const outcome = outcomes.find(({ file }) => file === failed.savedAs);
     await addFailure(failed, outcome?.notes[0]);
@@ -112,7 +113,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   }
   progress.erase();
   const { seconds } = progress;
-  const summary = summarize(statistics, options.space, seconds, outcomes);
+  const summary = summarize(statistics, options.space, seconds, saved);
   if (groups.size > 0) {
     await reportFailures(
       context,
@@ -141,9 +142,9 @@ function summarize(
   { totals, notes: skipped, isTooShort }: Statistics,
   { base }: SearchSpace,
   seconds: number,
-  outcomes: readonly SavedOutcome[],
+  { outcomes, notes: savedNotes }: SavedResults,
 ): Discovery {
-  const notes = [...outcomes.flatMap(({ notes }) => notes), ...skipped];
+  const notes = [...savedNotes, ...skipped];
   if (base.disk && !base.nemesis.includes("kill")) {
     notes.push(
       "No node was killed, so durability was not tested. Add --nemesis kill.",

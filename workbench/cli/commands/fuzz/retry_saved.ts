@@ -27,13 +27,22 @@ export interface SavedOutcome {
   readonly notes: readonly string[];
 }
 
-/** Returns the outcome of each file, and the runs that failed again. */
+/** The results of trying all saved failures. */
+export interface SavedResults {
+  readonly outcomes: readonly SavedOutcome[];
+  /** The runs that failed again. */
+  readonly failures: readonly FailedRun[];
+  /** The notes of every outcome, and those that concern several files. */
+  readonly notes: readonly string[];
+}
+
+/** Replays each file, and searches near it. */
 export async function retrySaved(
   { options: { space, duration, keepGoing }, signal }: SearchContext,
   files: readonly SavedFile[],
   pool: SeedRunner,
   progress: SearchProgress,
-): Promise<{ outcomes: SavedOutcome[]; failures: FailedRun[] }> {
+): Promise<SavedResults> {
   const tests = files.map(({ file, saved }) => {
     const restored = restoreFailure(saved, space);
     return {
@@ -55,7 +64,8 @@ export async function retrySaved(
   }
   const outcomes = tests.map(
     ({ file, saved, retry, ...restored }): SavedOutcome => {
-      const { jobs, needs, ownChecks, borrowed, drawsOtherFaults } = restored;
+      const { jobs, needs, ownChecks, hasOtherKills, drawsOtherFaults } =
+        restored;
       const { runs, validRuns, missedSteps, isFinished, failure } = retry;
       const requirement = `it needs ${new Intl.ListFormat("en").format(needs)}`;
       if (jobs.length === 0) {
@@ -76,10 +86,8 @@ export async function retrySaved(
         ...kept,
         saved.checks === undefined &&
         `${file} does not record its checks, so it got those of this search.`,
-        borrowed.length > 0 &&
-        `${file} ran with this search's ${
-          borrowed.join(", ")
-        }, but may have been found with other values. No run failed, but the file cannot tell whether its bug remains.`,
+        hasOtherKills &&
+        `${file} ran with this search's --p-process-crash, but was found with another value. No run failed, but the file cannot tell whether its bug remains.`,
         needs.length > 0 &&
         `A part of ${file} was not tried, because ${requirement}.`,
         missedSteps > 0 &&
@@ -96,7 +104,7 @@ export async function retrySaved(
       const isComplete = isFinished && 2 * validRuns >= runs;
       if (
         isComplete &&
-        (missedSteps > 0 || drawsOtherFaults || borrowed.length > 0)
+        (missedSteps > 0 || drawsOtherFaults || hasOtherKills)
       ) {
         return { file, status: "unknown", isOutdated: true, runs, notes };
       }
@@ -106,7 +114,20 @@ export async function retrySaved(
   const failures = tests.flatMap(({ file, retry: { failure, runs } }) =>
     failure ? [{ ...failure, number: runs, savedAs: file }] : []
   );
-  return { outcomes, failures };
+  const notes = outcomes.flatMap(({ notes }) => notes);
+  const old = tests.filter(({ borrowed, retry }) =>
+    borrowed.length > 0 && retry.runs > 0
+  );
+  if (old.length > 0) {
+    const subject = old.length === 1
+      ? old[0].file
+      : countOf(old.length, "saved failure");
+    const flags = new Intl.ListFormat("en").format(old[0].borrowed);
+    notes.push(
+      `${subject} ran with this search's ${flags}, because releases before 1.3.0 did not save these settings.`,
+    );
+  }
+  return { outcomes, failures, notes };
 }
 
 /** Counts the outcomes, as in "2 passed, 1 skipped (in 700 runs)". */

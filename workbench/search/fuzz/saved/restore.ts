@@ -40,8 +40,10 @@ export interface RestoredFailure {
   readonly needs: readonly string[];
   /** The saved checks that differ from those of the search, as flags. */
   readonly ownChecks: readonly string[];
-  /** The flags whose values come from the search, and may not be the original ones. */
+  /** The flags that the file's version did not record, and that the search supplies. */
   readonly borrowed: readonly string[];
+  /** Whether the search's `--p-process-crash` overrides that of the only run. */
+  readonly hasOtherKills: boolean;
   /** Whether the only run has a plan from which other faults are now drawn. */
   readonly drawsOtherFaults: boolean;
 }
@@ -79,10 +81,9 @@ export function restoreFailure(
     faultPlan !== undefined && faultPlan.pCrash !== planned?.plan.pCrash
   );
   return {
-    borrowed: [
-      ...unrecordedIn(saved.version).map(({ name }) => `--${name}`),
-      ...hasOtherKills ? ["--p-process-crash"] : [],
-    ],
+    borrowed: unrecordedIn(saved.version).map(({ name }) => `--${name}`),
+    // A file of version 1 has always taken this option from the search.
+    hasOtherKills: hasOtherKills && saved.version > 1,
     jobs: permitted,
     needs: needs.find(({ length }) => length > 0) ?? [],
     ownChecks: ownChecksOf(saved, space),
