@@ -20,6 +20,7 @@ export {
   type FaultPeriod,
   faultPeriods,
   instantFaultOf,
+  isDown,
   isEmptyFault,
   meanwhile,
   unheardBy,

@@ -32,6 +32,7 @@ export function summarizeRun(
     missingFaults: result.missingFaults,
     messagesPerOperation: result.net.servers.msgsPerOp,
     latency: { median: result.latencies["0.5"], max: result.latencies["1"] },
+    figures: result.figures,
     results: result.storePath || undefined,
     report: reportPath,
   };

@@ -10,7 +10,6 @@ import type {
 } from "@glomers/cluster/simulation";
 import { fingerprint, trace } from "@glomers/store/document";
 import { EventRecorder } from "./run_events.ts";
-import { figuresOfRun } from "./run_figures.ts";
 import { StormDetector } from "./storm_detector.ts";
 import { type PortableJob, type Verdict, verdictOf } from "./verdict.ts";
 
@@ -43,6 +42,7 @@ export async function runJob(
     ...want === "events-without-variables" && { onStateStep: undefined },
     faultPlan,
     exploration,
+    wantsFigures: host.wantsFigures || want === "figures",
     keepJournal: want === "trace",
     onMessage(event) {
       recorder?.settings.onMessage(event);
@@ -70,7 +70,7 @@ export async function runJob(
     ...recorder && { events: recorder.finish(history) },
     ...want === "events" && { fingerprint: fingerprint(simulation) },
     ...want === "trace" && { trace: trace(history, journal) },
-    ...want === "figures" && { figures: figuresOfRun(simulation) },
+    ...want === "figures" && { figures: simulation.figures },
   };
   return { simulation, verdict };
 }

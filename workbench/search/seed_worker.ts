@@ -222,6 +222,7 @@ export class SeedWorker {
               settings,
               job.variables,
             ),
+        wantsFigures: document !== undefined,
         loops,
         aroundReceive,
         onMessage(event) {

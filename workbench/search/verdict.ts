@@ -18,6 +18,7 @@ import {
   type OperationCounts,
   operationCounts,
   type Packet,
+  type RunFigures,
   succeededIn,
   type TestResult,
 } from "@glomers/cluster";
@@ -33,7 +34,6 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import type { KnownVariables } from "@glomers/store/document";
 import { type RunEvents } from "./run_events.ts";
-import { type RunFigures } from "./run_figures.ts";
 import type { MessageStorm } from "./storm_detector.ts";
 
 /** The point at which a node begins to handle a message. */

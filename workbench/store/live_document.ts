@@ -26,6 +26,7 @@ import {
   TOO_MANY_MESSAGES,
 } from "@glomers/analysis";
 import {
+  basicFigures,
   type JournalEvent,
   type LogRecord,
   notesOf,
@@ -36,7 +37,7 @@ import { combine, type History, type Op } from "@glomers/checkers/history";
 import { describeMissingFaults } from "@glomers/checkers/run";
 import { type FaultScript } from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
-import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";
+import { excusedLossesIn, figuresOf } from "./figures.ts";
 import { isLongAndValid } from "./long_runs.ts";
 
 /**
@@ -78,7 +79,7 @@ export class LiveDocument {
     if (hasOverflowed && result.logged === undefined) {
       return { notes: [...result.notes, ...limits] };
     }
-    const isSlow = figuresOf(measured(result), options).some((
+    const isSlow = figuresOf(basicFigures(result), options).some((
       { unit, value, beside },
     ) =>
       unit === "ms" && beside.some(({ asked = Infinity }) => value >= asked)
@@ -145,7 +146,7 @@ export class LiveDocument {
       notes: reportNotes(result),
       isolation: result.isUnfinished ? undefined : workload.isolation,
       forgiven: excusedLossesIn(workload.details),
-      figures: figuresOf(measured(result), options),
+      figures: figuresOf(basicFigures(result), options),
       settings: settingsOf(options),
       nodes: options.nodeIds,
       concurrency: options.concurrency,
@@ -172,26 +173,6 @@ function networkEvent(event: JournalEvent): NetworkEvent {
     src,
     dest,
     text: type === "send" ? packet.text : "",
-  };
-}
-
-/**
- * Returns the performance measurements of a result. Message counts are absent
- * if the result comes from checking a history file.
- */
-export function measured(
-  { net, latencies, workload }: Pick<TestResult, "latencies"> & {
-    readonly net?: TestResult["net"];
-    readonly workload: object;
-  },
-): Measured {
-  const { stableLatencies: stable }: {
-    readonly stableLatencies?: Readonly<Record<string, number>>;
-  } = workload;
-  return {
-    msgsPerOp: net?.servers.msgsPerOp,
-    latency: { median: latencies["0.5"], max: latencies["1"] },
-    stable: stable && { median: stable["0.5"], max: stable["1"] },
   };
 }
 

@@ -116,6 +116,7 @@ export async function replay(
   const simulation = await simulate(options, program, {
     ...settings,
     storePath,
+    wantsFigures: true,
     onMessage: (event) => {
       store.journal(event);
       document.onMessage(event);

@@ -17,6 +17,7 @@ import {
   type Variables,
 } from "@glomers/analysis";
 import {
+  basicFigures,
   type LogRecord,
   parseLogRecord,
   type TestResult,
@@ -43,7 +44,6 @@ import { parseVariables } from "./variables.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
 import { excusedLossesIn, figuresOf } from "./figures.ts";
 import {
-  measured,
   parseOp,
   parseStored,
   reportNotes,
@@ -69,7 +69,7 @@ export interface ReportContext {
 type StoredResult = Omit<TestResult, "workload"> & {
   readonly workload:
     & Readonly<Record<string, unknown>>
-    & Pick<TestResult["workload"], "isolation">;
+    & Pick<TestResult["workload"], "isolation" | "stableLatencies">;
   readonly anomalies?: readonly Anomaly[];
   readonly evidence?: readonly Evidence[];
 };
@@ -158,7 +158,7 @@ async function readRun(
     evidence: result.evidence,
     notes,
     forgiven: excusedLossesIn(result.workload),
-    figures: figuresOf(measured(result), options),
+    figures: figuresOf(basicFigures(result), options),
     isolation: result.isUnfinished ? undefined : result.workload.isolation,
     settings: settingsOf(options),
     command: context.command,

@@ -11,7 +11,8 @@ import {
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { type Seeds, type TimeQuantiles } from "@glomers/search";
+import { type TimeQuantiles } from "@glomers/cluster";
+import { type Seeds } from "@glomers/search";
 import { type Subject } from "../subjects.ts";
 import { Series, sweep } from "../sweep.ts";
 
@@ -193,7 +194,7 @@ function figuresOf(series: Series): Figures {
     kinds: [...new Set(broken.flatMap(([, { kinds }]) => kinds))].toSorted(),
     ok: Math.min(...perRun.map((run) => run.ok)),
     answered: mean(perRun.map((run) => run.answered)),
-    messages: mean(perRun.map((run) => run.messages)),
+    messages: mean(perRun.map((run) => run.msgsPerOp ?? 0)),
     latency: combineTimes(perRun.map(({ latency }) => latency)),
     stable: combineTimes(perRun.map(({ stable }) => stable)),
     ...(broken.length > 0 && { example: commandOnPage(broken[0][0]) }),

@@ -15,7 +15,7 @@ import {
   RATE,
   TIME_LIMIT,
 } from "./grid.ts";
-import { type TimeQuantiles } from "@glomers/search";
+import { type TimeQuantiles } from "@glomers/cluster";
 import { type Subject } from "../subjects.ts";
 import { measuredAt } from "../measured_at.ts";
 

@@ -15,6 +15,7 @@ import {
   kindsOf,
   notesOf,
   notesToPrint,
+  type RunFigures,
   type TestResult,
 } from "@glomers/cluster";
 import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
@@ -97,8 +98,22 @@ function figureRows(result: TestResult): string[] {
   ];
   return [
     ...row("operations", `${operations}${messages}`),
+    ...row("traffic", messages && formatTraffic(result.figures)),
     ...row("faults", faultCounts.join(", ")),
     ...row("latency", latency),
     ...workloadRows,
   ];
+}
+
+/** Formats the traffic between servers, if there was any. */
+function formatTraffic(figures: RunFigures | undefined): string | undefined {
+  const { bytesPerOp, idleTraffic: idle } = figures ?? {};
+  if (!bytesPerOp) return undefined;
+  const format = (count: number): string =>
+    count.toLocaleString("en", { maximumFractionDigits: count < 10 ? 1 : 0 });
+  const perOperation = `${format(bytesPerOp)} bytes per operation`;
+  if (idle === undefined) return perOperation;
+  const messages = format(idle.messagesPerSecond);
+  const bytes = format(idle.bytesPerSecond);
+  return `${perOperation}; when idle, ${messages} messages and ${bytes} bytes per second`;
 }

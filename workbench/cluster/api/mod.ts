@@ -49,3 +49,9 @@ export {
   succeededIn,
   type TestResult,
 } from "../run/test_result.ts";
+export {
+  type BasicFigures,
+  basicFigures,
+  type RunFigures,
+  type TimeQuantiles,
+} from "../run/figures/run_figures.ts";

@@ -105,7 +105,7 @@ export function assemble(
 
 function createJournal(
   { logNetSend, logNetRecv }: RunOptions,
-  { keepJournal, journalSinks }: RunEnvironment,
+  { keepJournal, journalSinks, meter }: RunEnvironment,
   knowledge: Knowledge | undefined,
 ): Journal {
   const show: JournalSink = ({ type, packet }) => {
@@ -122,6 +122,7 @@ function createJournal(
     keepJournal,
     ...journalSinks,
     ...shown,
+    ...meter ? [meter.onMessage] : [],
     ...(knowledge ? [learn] : []),
   );
 }

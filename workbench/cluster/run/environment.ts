@@ -9,6 +9,7 @@ import { type ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { type JournalSink } from "../network/journal.ts";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { StaleReads } from "../network/stale_reads.ts";
+import { type Meter } from "./figures/meter.ts";
 import { type Launcher } from "../hosts/launcher.ts";
 
 /** The environment of a run: its clock, its nodes and its observers. */
@@ -24,6 +25,8 @@ export interface RunEnvironment {
    * history that the run appends to.
    */
   readonly watch?: (history: History) => void;
+  /** The observer for the run's figures, if they are needed. */
+  readonly meter?: Meter;
   /** A source of faults that reacts to the events of the run. */
   readonly adversary?: Adversary;
   /** The driver that replaces the random load, if the run has a schedule. */

@@ -21,7 +21,6 @@ import { withFlagNames } from "../option_names.ts";
 import { type RunOptions } from "../run_options.ts";
 import { Random } from "@glomers/common/random";
 import { RpcClient } from "../network/rpc_client.ts";
-import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
 import {
   type ClientContext,
@@ -31,6 +30,7 @@ import {
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { assemble, type RunParts } from "./assemble.ts";
 import { type RunEnvironment } from "./environment.ts";
+import { type Meter } from "./figures/meter.ts";
 import { load, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 
@@ -42,6 +42,7 @@ export interface RunRecord extends RunSize {
   /** The nemesis of each fault, by the number of the fault. */
   readonly faultKinds: readonly string[];
   readonly journal: Journal;
+  readonly meter?: Meter;
   readonly spec: WorkloadSpec;
   readonly knowledge: Knowledge | undefined;
   /** The error that ended the run early, if any. */
@@ -125,7 +126,7 @@ export async function executeRun(
         setup(contextOf(node, client), done)
       );
     }
-    interpreter = createInterpreter(options, scheduler, spec, parts);
+    interpreter = createInterpreter(options, world, spec, parts);
     if (parts.limit) parts.limit.history = interpreter.history;
     world.watch?.(interpreter.history);
     cycles = faultCycles(
@@ -182,6 +183,7 @@ export async function executeRun(
   return {
     history,
     journal: parts.journal,
+    meter: world.meter,
     spec,
     knowledge: parts.knowledge,
     error,
@@ -205,7 +207,7 @@ export async function executeRun(
 /** Creates the interpreter, whose clients are spread evenly over the nodes. */
 function createInterpreter(
   options: RunOptions,
-  scheduler: Scheduler,
+  { scheduler, meter }: RunEnvironment,
   spec: WorkloadSpec,
   { network, unexpected, limit }: RunParts,
 ): Interpreter {
@@ -216,7 +218,7 @@ function createInterpreter(
     (thread) => {
       const rpc = new RpcClient(scheduler, network, unexpected);
       const node = options.nodeIds[thread % options.nodeIds.length];
-      const client = spec.openClient(contextOf(node, rpc, limit));
+      const client = spec.openClient(contextOf(node, rpc, limit, meter));
       return {
         node,
         invoke: (op, done) => client.invoke(op, done),
@@ -233,8 +235,11 @@ const contextOf = (
   node: string,
   rpc: RpcClient,
   limit?: FailureLimit,
+  meter?: Meter,
 ): ClientContext => ({
   node,
-  call: (message, fields, done, timeout) =>
-    rpc.call(node, message, fields, limit?.watch(node, done) ?? done, timeout),
+  call(message, fields, done, timeout) {
+    meter?.onRequest(timeout);
+    rpc.call(node, message, fields, limit?.watch(node, done) ?? done, timeout);
+  },
 });

@@ -42,7 +42,7 @@ export interface RunSize {
  */
 export async function load(
   options: RunOptions,
-  { scheduler, launcher: { idle = 0 }, driver }: RunEnvironment,
+  { scheduler, launcher: { idle = 0 }, driver, meter }: RunEnvironment,
   cycles: readonly FaultCycle[],
   faultRandom: Random,
   interpreter: Interpreter,
@@ -147,7 +147,9 @@ export async function load(
   endFaults();
   let unanswered: readonly Invocation[] | undefined;
   if (spec.finalGenerator) {
+    const endIdle = meter?.beginIdle(RECOVERY);
     await sleep(RECOVERY * 1000);
+    endIdle?.();
     for (const cycle of cycles) cycle.close?.(true);
     scriptRunner.close(true);
     const pace = {

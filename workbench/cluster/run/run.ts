@@ -14,6 +14,7 @@ import { type RunOptions } from "../run_options.ts";
 import { loadChoice } from "../user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { type Workload } from "../workloads/workload.ts";
+import { Meter } from "./figures/meter.ts";
 import { executeRun } from "./lifecycle.ts";
 import {
   simulateLoaded,
@@ -57,6 +58,7 @@ export async function runProcesses(
     watch,
     keepJournal: false,
     journalSinks,
+    meter: new Meter(),
     launcher,
   }, signal).finally(async () => {
     scheduler.stop();

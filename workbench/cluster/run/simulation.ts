@@ -11,6 +11,7 @@ import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../clock/scheduler.ts";
+import { Meter } from "./figures/meter.ts";
 import { executeRun, type RunRecord } from "./lifecycle.ts";
 import { type RunSize } from "./load.ts";
 import { Invariants } from "../invariants/invariants.ts";
@@ -74,6 +75,8 @@ export interface SimulationSettings extends HostSettings {
    * @default false
    */
   readonly keepJournal?: boolean;
+  /** Whether the result has `figures`, which makes the run slower. @default false */
+  readonly wantsFigures?: boolean;
   /** A plan for faults that are chosen while the run is in progress. */
   readonly faultPlan?: FaultPlan;
   /** The rules for continuing the run's schedule in an exhaustive search. */
@@ -232,6 +235,7 @@ async function runCluster(
   const outcome = await scheduler.run(executeRun(workload, options, {
     scheduler,
     keepJournal,
+    meter: settings.wantsFigures ? new Meter() : undefined,
     launcher,
     adversary,
     driver,

@@ -20,6 +20,7 @@ import {
   type Quantiles,
   type Validity,
 } from "@glomers/checkers/history";
+import { type RunFigures } from "./figures/run_figures.ts";
 import { wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";
 
@@ -54,6 +55,8 @@ export interface TestResult {
    * 1.
    */
   readonly latencies: Quantiles;
+  /** The figures, which searches and runs stored before 1.4.0 omit. */
+  readonly figures?: RunFigures;
   /** Operations invoked by clients. */
   readonly operations: number;
   /** The requested nemeses that had no effect, if there are any. */

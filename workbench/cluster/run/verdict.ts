@@ -26,6 +26,8 @@ import { type Broken } from "../invariants/invariants.ts";
 import { AssertionFailed } from "../output/assertions.ts";
 import { type RunOptions } from "../run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
+import { outageNotes } from "./figures/outage.ts";
+import { figuresOfRun } from "./figures/run_figures.ts";
 import { Interrupted, type RunRecord } from "./lifecycle.ts";
 import { abortDraft, fatalProblem, survivesAbort } from "./verdict/aborted.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
@@ -48,7 +50,8 @@ export function evaluateRun(
   storePath: string,
   citesFaults: boolean = false,
 ): TestResult {
-  const { history, journal, spec, knowledge, error, broken = [] } = outcome;
+  const { history, journal, spec, knowledge, meter, error, broken = [] } =
+    outcome;
   const found = spec.check(history, knowledge);
   const checks = checkRun(options, {
     history,
@@ -91,6 +94,8 @@ export function evaluateRun(
       ),
     ...replies.trailing,
   ]);
+  const net = journal.stats(checks.operations);
+  const figures = meter && figuresOfRun({ ...checks, net }, history, meter);
   return {
     valid,
     ...(options.asMaelstrom && {
@@ -104,9 +109,10 @@ export function evaluateRun(
     ...isUnfinished && { isUnfinished },
     stats: checks.stats,
     availability: checks.availability,
-    net: journal.stats(checks.operations),
+    net,
     workload: checks.workload,
     latencies: checks.latencies,
+    ...figures && { figures },
     operations: checks.operations,
     faultCounts,
     ...missingFaults.length > 0 && { missingFaults },
@@ -129,6 +135,7 @@ export function evaluateRun(
         ? [`A node logged “${outcome.firstDrop}”`]
         : [],
       ...valid === true && hazards ? hazardNotes(hazards) : [],
+      ...meter ? outageNotes(figures?.longestOutage, meter.clientTimeout) : [],
     ],
     ...replyNotes.length > 0 && { replyNotes },
     ...stops.length > 0 && { stopNote: stops[0] },

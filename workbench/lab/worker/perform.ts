@@ -7,14 +7,10 @@
 import { plain, reported } from "@glomers/checkers/findings";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
-import { journalLine, type JournalSink } from "@glomers/cluster";
+import { basicFigures, journalLine, type JournalSink } from "@glomers/cluster";
 import { LoopFinder } from "@glomers/cluster/loader";
 import { RunError } from "@glomers/common";
-import {
-  LiveDocument,
-  measured,
-  recordVariables,
-} from "@glomers/store/document";
+import { LiveDocument, recordVariables } from "@glomers/store/document";
 import { runJob } from "@glomers/search/job";
 import {
   keepReport,
@@ -136,6 +132,7 @@ async function performOnce(
       ),
     main: source.main,
     loops,
+    wantsFigures: document !== undefined,
     onMessage,
     onLogRecord: document?.onLogRecord,
     onEnd: () => listener.checking(time),
@@ -186,7 +183,7 @@ async function performOnce(
       hash: sha && bytesToHex(sha.digest()),
     },
     document: finished && variables ? { ...finished, variables } : finished,
-    measured: measured(simulation),
+    measured: basicFigures(simulation),
     log: log.lines,
     sendLines: sendLines?.byMessage,
     locals,

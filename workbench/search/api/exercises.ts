@@ -16,7 +16,7 @@ export {
 } from "../exercises/criterion.ts";
 export { flyIoFlags, withFlyIoLimits } from "../exercises/fly_io.ts";
 export { burstFlags, extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
-export { exceededLimits } from "../exercises/stage_figures.ts";
+export { exceededLimits, worstFigures } from "../exercises/stage_figures.ts";
 export {
   type Level,
   levelOf,

@@ -6,7 +6,6 @@
  */
 export { type Moment } from "../explanation/moments.ts";
 export { EventRecorder, type RunEvents } from "../run_events.ts";
-export { type TimeQuantiles } from "../run_figures.ts";
 export { inOrder, type SeedRunner, type Seeds } from "../seeds.ts";
 export { senderStack } from "../sender_stack.ts";
 export { type FailingRun } from "../shrink/failing_run.ts";

@@ -14,7 +14,7 @@ import {
   withFlyIoLimits,
 } from "./fly_io.ts";
 import { runWith, stageJob } from "./stage_jobs.ts";
-import { type RunFigures } from "../run_figures.ts";
+import { type RunFigures } from "@glomers/cluster";
 import { type Seeds } from "../seeds.ts";
 import { type FailingRun, withScript } from "../shrink/failing_run.ts";
 import {

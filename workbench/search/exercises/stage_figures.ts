@@ -4,7 +4,7 @@
  * @module
  */
 import { type Figures } from "@glomers/exercises";
-import { type RunFigures } from "../run_figures.ts";
+import { type BasicFigures } from "@glomers/cluster";
 
 const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
 
@@ -12,10 +12,10 @@ const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
  * Returns the worst value of each figure. A run in which no operation succeeded
  * has an infinite latency.
  */
-export function worstFigures(runs: readonly RunFigures[]): Figures {
+export function worstFigures(runs: readonly BasicFigures[]): Figures {
   const latencies = runs.map(({ stable, latency }) => stable ?? latency);
   return {
-    msgsPerOp: Math.max(...runs.map(({ messages }) => messages)),
+    msgsPerOp: Math.max(...runs.map(({ msgsPerOp = 0 }) => msgsPerOp)),
     median: Math.max(...latencies.map((times) => times?.median ?? Infinity)),
     max: Math.max(...latencies.map((times) => times?.max ?? Infinity)),
   };

@@ -5,7 +5,7 @@
  * @module
  */
 export { excusedLossesIn, type Measured } from "../figures.ts";
-export { LiveDocument, measured } from "../live_document.ts";
+export { LiveDocument } from "../live_document.ts";
 export { trace } from "../trace.ts";
 export {
   fingerprint,

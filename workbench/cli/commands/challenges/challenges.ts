@@ -16,7 +16,12 @@ import { divert, indent, inform, printTrusted } from "@glomers/terminal";
 import { calledAs, type CommandModule } from "@glomers/flags/command";
 import { runTest } from "@glomers/store/run";
 import { runMaelstrom } from "@glomers/store/maelstrom";
-import { anomalyCountsOf, notesOf, notesToPrint } from "@glomers/cluster";
+import {
+  anomalyCountsOf,
+  basicFigures,
+  notesOf,
+  notesToPrint,
+} from "@glomers/cluster";
 import {
   beyond,
   type Challenge,
@@ -113,15 +118,16 @@ async function run(
     ]),
     asMaelstrom,
   }, signal);
-  const { valid, operations, net, latencies, workload } = result;
-  const quantiles = workload.stableLatencies ?? latencies;
+  const { valid, operations } = result;
+  const { msgsPerOp, stable, latency } = basicFigures(result);
+  const times = stable ?? latency;
   return {
     valid,
     asMaelstrom: result.asMaelstrom,
     operations,
-    msgsPerOp: net.servers.msgsPerOp,
-    median: quantiles["0.5"],
-    max: quantiles["1"],
+    msgsPerOp,
+    median: times?.median,
+    max: times?.max,
     faultCounts: result.faultCounts,
     missingFaults: result.missingFaults,
     explanation: valid === true

@@ -7,7 +7,7 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Validity } from "@glomers/checkers/history";
-import { type Figures, type Stage } from "@glomers/exercises";
+import { type Stage } from "@glomers/exercises";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { inform } from "@glomers/terminal";
 import {
@@ -17,9 +17,10 @@ import {
   type Level,
   withFlyIoLimits,
   withWorstCase,
+  worstFigures,
 } from "@glomers/search/exercises";
 import { testCommandFor } from "@glomers/cluster/options";
-import { type TestResult } from "@glomers/cluster";
+import { basicFigures, type TestResult } from "@glomers/cluster";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import {
   parseTestOptions,
@@ -110,7 +111,7 @@ async function runFlyIoTest(
 function meetsLimits(stage: Stage, measured: TestResult): boolean {
   const { limits } = stage.benchmark;
   if (limits === undefined) return true;
-  const figures = figuresOf(measured);
+  const figures = worstFigures([basicFigures(measured)]);
   const exceeded = exceededLimits(figures, limits);
   inform(`\n${formatFigures(stage, figures, exceeded)}`);
   return exceeded.length === 0;
@@ -152,13 +153,4 @@ function withSavedScript(options: TestOptions, storePath: string): TestOptions {
   const file = resolve(storePath, script.file);
   writeFileSync(file, formatFaultScript(script.steps));
   return { ...options, faultScript: { ...script, file } };
-}
-
-function figuresOf({ net, latencies, workload }: TestResult): Figures {
-  const quantiles = workload.stableLatencies ?? latencies;
-  return {
-    msgsPerOp: net.servers.msgsPerOp ?? 0,
-    median: quantiles["0.5"] ?? Infinity,
-    max: quantiles["1"] ?? Infinity,
-  };
 }

@@ -8,7 +8,6 @@ import { isDeepStrictEqual } from "node:util";
 import { findStage, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { simulate } from "@glomers/cluster/run";
-import { figuresOfRun } from "../../run_figures.ts";
 import { inOrder, runOne, type Seeds } from "../../seeds.ts";
 import { failsStage, seedCount } from "../../exercises/check_stage.ts";
 import { stageJob } from "../../exercises/stage_jobs.ts";
@@ -18,11 +17,11 @@ async function perform(
   program: Program,
   { run, faultPlan, want }: SeedJob,
 ): Promise<Verdict> {
-  const simulation = await simulate(run, program, { faultPlan });
-  return {
-    ...verdictOf(simulation),
-    figures: want === "figures" ? figuresOfRun(simulation) : undefined,
-  };
+  const simulation = await simulate(run, program, {
+    faultPlan,
+    wantsFigures: want === "figures",
+  });
+  return { ...verdictOf(simulation), figures: simulation.figures };
 }
 
 /** Returns a runner that ignores each job's path and simulates `program`. */

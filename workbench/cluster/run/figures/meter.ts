@@ -1,0 +1,54 @@
+/**
+ * Records the facts of a run that only its figures need.
+ *
+ * @module
+ */
+import { involvesClient, type JournalSink } from "../../network/journal.ts";
+import { CLIENT_TIMEOUT } from "../../network/rpc_client.ts";
+
+/** The rate at which servers (nodes and services) send each other messages. */
+export interface TrafficRate {
+  readonly messagesPerSecond: number;
+  readonly bytesPerSecond: number;
+}
+
+/**
+ * An observer of one run. It serializes every message between servers, so a run
+ * has one only if its figures are needed.
+ */
+export class Meter {
+  /** The size of the bodies that servers have sent each other, as UTF-8 JSON. */
+  bytes = 0;
+  /** The traffic while the clients waited for their final operations. */
+  idleTraffic: TrafficRate | undefined;
+  /** The shortest timeout of a client's request, in ms. */
+  clientTimeout: number = Infinity;
+  #messages = 0;
+
+  readonly onMessage: JournalSink = ({ type, packet }) => {
+    if (type !== "send" || involvesClient(packet)) return;
+    this.#messages++;
+    this.bytes += utf8Length(packet.text);
+  };
+
+  onRequest(timeout: number = CLIENT_TIMEOUT): void {
+    this.clientTimeout = Math.min(this.clientTimeout, timeout);
+  }
+
+  /** Begins a period without requests, and returns the function that ends it. */
+  beginIdle(seconds: number): () => void {
+    const messages = this.#messages;
+    const { bytes } = this;
+    return () => {
+      this.idleTraffic = {
+        messagesPerSecond: (this.#messages - messages) / seconds,
+        bytesPerSecond: (this.bytes - bytes) / seconds,
+      };
+    };
+  }
+}
+
+const NON_ASCII = /[\u0080-\uffff]/;
+
+const utf8Length = (text: string): number =>
+  NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length;
