@@ -273,6 +273,7 @@ Deno.test("broadcast: gossip costs a node one message per tick, and ends after t
   cluster.partition(["n0"], cluster.ids.slice(1));
   assert.equal(await countGossip(3000), 0);
   await cluster.pass(3000);
+  await cluster.request("n1", { type: "broadcast", message: 1 });
   const perNodeAndTick = await countGossip(20 * 225) / 5 / 20;
   assert.ok(Math.abs(perNodeAndTick - 1) < 0.1, `${perNodeAndTick}`);
   await cluster.recover();

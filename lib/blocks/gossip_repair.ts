@@ -20,12 +20,17 @@ import {
 const STALL_TICKS = 12;
 /** The number of ticks between two alarms of a node. */
 const ALARM_TICKS = 4;
+/** The number of ticks of gossip without a new value, after which it slows down. */
+const QUIET_TICKS = 24;
+/** The number of ticks between two messages of slow gossip. */
+const SLOW_TICKS = 12;
 /** The maximum number of values in the answer to an alarm. */
 const MAX_ANSWER = 1000;
 
 /**
  * A node's report that repair has stalled, with the values that it is waiting
- * for, if any. `serial` increases with each alarm of an incarnation.
+ * for, if any. `serial` increases with each alarm of an incarnation. An alarm
+ * with the extra field `isOver` withdraws the earlier ones.
  */
 const alarm = object({
   id: string,
@@ -33,7 +38,7 @@ const alarm = object({
   serial: natural,
   lacks: versionVector,
 });
-type Alarm = Of<typeof alarm>;
+type Alarm = Of<typeof alarm> & { readonly isOver?: true };
 const alarms = array(alarm);
 
 /** The `offer` of {@linkcode AntiEntropy}, which ignores the extra field. */
@@ -44,7 +49,7 @@ interface Observation {
   readonly settled: VersionVector;
   readonly isCutOff: boolean;
   /** The peers' version vectors that arrived since the previous tick. */
-  readonly heard: readonly VersionVector[];
+  readonly heard: ReadonlyMap<string, VersionVector>;
 }
 
 /**
@@ -58,9 +63,11 @@ interface Observation {
  * 3. A peer requests the values that it lacks, which needs a two-way link.
  * 4. If they do not arrive, the peer lists them in an alarm of its own. That
  *    alarm travels along any path, and every node that has the values sends them.
+ * 5. When its difference is gone, a node withdraws its alarm from all peers.
  *
  * Values therefore spread among all nodes that can reach each other, even
- * around a ring of one-way links.
+ * around a ring of one-way links. A dead peer looks like a cut link forever, so
+ * gossip slows down while no value is new or requested (as in Trickle, RFC 6206).
  *
  * @example
  * ```ts
@@ -82,12 +89,19 @@ export class GossipRepair<T> {
   readonly #antiEntropy: AntiEntropy<T>;
   readonly #sendValues: (peer: string, runs: Run<T>[]) => void;
   /** The latest version vector of each peer since the last tick. */
-  readonly #heard = new Map<string, VersionVector>();
+  #heard = new Map<string, VersionVector>();
   /** The observations of the last ticks, oldest first. */
   readonly #observations: Observation[] = [];
-  /** The latest alarm of each incarnation, and the last tick that passes it on. */
-  readonly #alarms = new Map<string, { alarm: Alarm; lastTick: number }>();
+  /** The latest alarm of each incarnation, and the last turn that passes it on. */
+  readonly #alarms = new Map<string, { alarm: Alarm; lastTurn: number }>();
   #ticks = 0;
+  /** The number of gossip messages so far. */
+  #turn = 0;
+  /** The first peer, which is random so that the nodes choose different ones. */
+  #offset: number | undefined;
+  /** The version vector in the last gossip message. */
+  #gossiped: VersionVector = {};
+  #quietTicks = 0;
   #nextAlarmTick = 0;
 
   /** Registers the handlers that repair `known` and serve values from it. */
@@ -145,48 +159,83 @@ export class GossipRepair<T> {
    * ```
    */
   tick(settled: VersionVector, status: { readonly isCutOff: boolean }): void {
-    const latest = { settled, ...status, heard: [...this.#heard.values()] };
-    this.#heard.clear();
-    if (this.#observations.push(latest) > STALL_TICKS) {
-      this.#detectStall(this.#observations[0], latest);
+    this.#observations.push({ settled, ...status, heard: this.#heard });
+    this.#heard = new Map();
+    if (this.#observations.length > STALL_TICKS) {
+      if (this.#ticks >= this.#nextAlarmTick) this.#updateAlarm(settled);
       this.#observations.shift();
     }
     this.#ticks++;
     this.#passOnAlarms(settled);
   }
 
-  #detectStall(before: Observation, now: Observation): void {
-    if (this.#ticks < this.#nextAlarmTick) return;
-    const known = this.#known;
-    const lacksOldValue = (vector: VersionVector): boolean =>
-      known.missing(vector, { among: before.settled, limit: 1 }).length > 0;
-    const isStalled = this.#observations.every(({ isCutOff }) => isCutOff) ||
-      before.heard.some((vector) => known.lacks(vector)) ||
-      now.heard.some(lacksOldValue);
-    if (!isStalled) return;
-
-    this.#nextAlarmTick = this.#ticks + ALARM_TICKS;
-    const { id, incarnation } = this.#node;
+  /** Raises, renews or withdraws this node's own alarm. */
+  #updateAlarm(have: VersionVector): void {
+    const { id, incarnation, peers } = this.#node;
+    const own = this.#activeAlarms().find((alarm) => alarm.id === id);
     // Include the observations that will expire before the next alarm.
     const overdue = this.#observations.slice(0, ALARM_TICKS)
-      .flatMap(({ heard }) => heard);
-    const lacks = rangesBeyond(known.versions(), overdue);
-    this.#remember({ id, incarnation, serial: this.#ticks, lacks });
+      .flatMap(({ heard }) => [...heard]);
+    const isBehind = this.#observations[0].heard.values().some((vector) =>
+      this.#known.lacks(vector)
+    );
+    if (!isBehind && own !== undefined && this.#known.lacks(own.lacks)) return;
+
+    const next: Alarm = { id, incarnation, serial: this.#ticks, lacks: {} };
+    const isCutOff = this.#observations.every(({ isCutOff }) => isCutOff);
+    if (
+      isBehind || isCutOff || overdue.some((old) => this.#stillLags(...old))
+    ) {
+      const vectors = overdue.map(([, vector]) => vector);
+      const lacks = rangesBeyond(this.#known.versions(), vectors);
+      this.#nextAlarmTick = this.#ticks + ALARM_TICKS;
+      this.#remember({ ...next, lacks });
+    } else if (own !== undefined) {
+      const alarms: Alarm[] = [{ ...next, isOver: true }];
+      this.#remember(alarms[0]);
+      for (const peer of peers) this.#node.send(peer, gossip({ have, alarms }));
+    }
+  }
+
+  /** Checks both ends of the period, because any peer lags right after a heal. */
+  #stillLags(peer: string, before: VersionVector): boolean {
+    const [{ settled }] = this.#observations;
+    const now = this.#observations.slice(-ALARM_TICKS)
+      .findLast(({ heard }) => heard.has(peer))?.heard.get(peer);
+    return now !== undefined &&
+      [now, before].every((vector) => this.#hasMore(vector, settled));
+  }
+
+  #hasMore(than: VersionVector, among: VersionVector): boolean {
+    return this.#known.missing(than, { among, limit: 1 }).length > 0;
   }
 
   #remember(alarm: Alarm): void {
-    const lastTick = this.#ticks + this.#node.peers.length;
-    this.#alarms.set(alarm.incarnation, { alarm, lastTick });
+    // The alarm must last until slow gossip renews it, even if this node is fast.
+    const turns = alarm.isOver ? 0 : 2 * this.#node.peers.length + QUIET_TICKS;
+    this.#alarms.set(alarm.incarnation, {
+      alarm,
+      lastTurn: this.#turn + turns,
+    });
+  }
+
+  #activeAlarms(): Alarm[] {
+    return [...this.#alarms.values()]
+      .filter(({ lastTurn }) => this.#turn < lastTurn)
+      .map(({ alarm }) => alarm);
   }
 
   #passOnAlarms(have: VersionVector): void {
-    const alarms = [...this.#alarms.values()]
-      .filter(({ lastTick }) => this.#ticks <= lastTick)
-      .map(({ alarm }) => alarm);
+    const alarms = this.#activeAlarms();
     if (alarms.length === 0) return;
-    // The offset keeps the nodes from all choosing the same peer.
-    const { id, ids, peers } = this.#node;
-    const peer = peers[(ids.indexOf(id) + this.#ticks) % peers.length];
+    const isQuiet = !this.#hasMore(this.#gossiped, have) &&
+      alarms.every(({ lacks }) => Object.keys(lacks).length === 0);
+    this.#quietTicks = isQuiet ? this.#quietTicks + 1 : 0;
+    if (this.#quietTicks > QUIET_TICKS && this.#ticks % SLOW_TICKS > 0) return;
+    this.#gossiped = have;
+    const { peers } = this.#node;
+    this.#offset ??= Math.floor(this.#node.random() * peers.length);
+    const peer = peers[(this.#offset + this.#turn++) % peers.length];
     this.#node.send(peer, gossip({ have, alarms }));
   }
 
