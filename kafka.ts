@@ -5,7 +5,8 @@
  * Sends and offset commits are commands to a replicated state machine. Every
  * node applies the same commands in the same order, so all nodes agree on the
  * offsets and can serve polls from memory. This file defines the commands, and
- * six files in lib/blocks/ order them. A send to n1 takes these steps:
+ * seven files in lib/blocks/ order them. lessons/kafka/4_one_log_of_all.ts shows
+ * the idea in one file. A send to n1 takes these steps:
  *
  * 1. n1 puts the command into a batch with others that are waiting (groups.ts).
  * 2. It chooses a writer, which is normally the owner, n0 (writer_choice.ts),
@@ -18,17 +19,20 @@
  *    `apply` below. On n1, its result is the offset that the client receives.
  *
  * If the owner does not answer, n1 writes the slot itself, and may send later
- * batches to another writer. The nodes skip a batch that was written twice. A
- * node that hears of no new slot polls lin-kv, although less often on a slow
- * network (idle_reports.ts).
+ * batches to another writer. If it keeps losing slots, it asks their winner for
+ * help (helping.ts). The nodes skip a batch that was written twice. A node that
+ * hears of no new slot polls lin-kv (idle_reports.ts).
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills, an acknowledged send or commit is durable and is applied exactly once.
  * Offsets have no gaps and identify the same message on every node. Committed
- * offsets never decrease. A poll may omit messages that the node has not
- * received yet. Behind a cut link, a node sees an acknowledged send within 1.5 s
- * if no other fault occurs and messages take at most 100 ms (provided that
- * `--commit-interval` is at least its default).
+ * offsets never decrease. Another node may list an older committed offset. A
+ * poll may omit messages that the node has not received yet. Behind a cut link,
+ * a node sees an acknowledged send within 1.5 s if no other fault occurs and
+ * messages take at most 100 ms (and `--commit-interval` is at least its default).
+ * In a lasting partition, each node that reaches lin-kv acknowledges at least 95%
+ * of its sends, however busy the other side is (on such a network, and with the
+ * default interval).
  */
 import {
   either,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { type Cluster } from "./support/cluster.ts";
 import { underDrawnFaults } from "./support/drawn_faults.ts";
+import { assertAllServed } from "./support/kafka_load.ts";
 import { onDrawnNetworks } from "./support/networks.ts";
 import { sized } from "./support/sizes.ts";
 
@@ -210,5 +211,31 @@ Deno.test("kafka: without faults, no node reads far beyond the end of the log", 
     const slots = cluster.sent.filter(({ body }) => body.type === "read")
       .map(({ body }) => Number(String(body.key).split("/")[1]));
     assert.ok(slots.length > 0 && Math.max(...slots) < 2 * count);
+  });
+});
+
+Deno.test("kafka: another node may list an older committed offset", async () => {
+  await onDrawnNetworks(kafka, DRAWS, async (cluster) => {
+    const list = { type: "list_committed_offsets", keys: ["a"] };
+    assert.ok(await commit(cluster, "n1", { a: 3 }));
+    assert.ok(await commit(cluster, "n0", { a: 7 }));
+    assert.deepEqual((await cluster.request("n1", list)).offsets, { a: 3 });
+    await cluster.pass(1500);
+    assert.deepEqual((await cluster.request("n1", list)).offsets, { a: 7 });
+  });
+});
+
+Deno.test("kafka: in a lasting partition, each node that reaches lin-kv acknowledges at least 95% of its sends, however busy the other side is", async () => {
+  await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
+    const { ids, random } = cluster;
+    await cluster.pass(3000);
+    const sides = Map.groupBy(ids, (_, i) => i < 2 ? i : random.integer(3));
+    if (random.float() < 0.3) network.cutRandomLinks();
+    else cluster.partition(...sides.values());
+    await assertAllServed(cluster, {
+      busy: random.pick(["n0", random.pick(ids)]),
+      gap: random.pick(sized({ quick: [30], full: [3, 10, 30] })),
+      duration: sized({ quick: 4000, full: 12_000 }),
+    });
   });
 });

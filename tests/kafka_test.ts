@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
 import { ALL_FAULTS, clustersOf, underFaults } from "./support/faults.ts";
+import { assertAllServed } from "./support/kafka_load.ts";
+import { sized } from "./support/sizes.ts";
 
 type Entry = [offset: number, message: string];
 
@@ -215,4 +217,39 @@ Deno.test("kafka: behind a cut link, a node sees an acknowledged send within 1.5
       }));
     }
   }
+});
+
+Deno.test("kafka: another node may list an older committed offset", async () => {
+  const cluster = new Cluster(kafka, { nodes: 2, latency: 1 });
+  await cluster.request("n1", { type: "commit_offsets", offsets: { a: 3 } });
+  await cluster.request("n0", { type: "commit_offsets", offsets: { a: 7 } });
+  assert.deepEqual((await cluster.request("n1", LIST)).offsets, { a: 3 });
+  await cluster.pass(100);
+  assert.deepEqual((await cluster.request("n1", LIST)).offsets, { a: 7 });
+});
+
+Deno.test("kafka: in a lasting partition, each node that reaches lin-kv acknowledges at least 95% of its sends, however busy the other side is", async () => {
+  const cases = [
+    { nodes: 2, latency: 20, gap: 30 },
+    { nodes: sized({ quick: 3, full: 10 }), latency: 100, gap: 80 },
+  ];
+  for (const { gap, ...options } of cases) {
+    const cluster = new Cluster(kafka, options);
+    await cluster.pass(3000);
+    cluster.partition(...cluster.ids.map((id) => [id]));
+    // The load outlasts the first call for help.
+    await assertAllServed(cluster, { busy: "n0", gap, duration: 15_000 });
+  }
+});
+
+Deno.test("kafka: a distant node is served beside an owner that fills many slots per round trip", async () => {
+  const cluster = new Cluster(kafka, { nodes: 2 });
+  cluster.latencyOf = (...ends) => ends.includes("n1") ? 100 : 1;
+  await cluster.pass(3000);
+  cluster.partition(["n0"], ["n1"]);
+  const load = sized({
+    quick: { gap: 10, duration: 1000 },
+    full: { gap: 2, duration: 10_000 },
+  });
+  await assertAllServed(cluster, { busy: "n0", ...load });
 });

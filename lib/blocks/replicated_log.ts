@@ -92,10 +92,9 @@ const SLOW_PERIOD = 10_000;
  * lin-kv when a slot is missing or when no new slot has arrived for 750 ms.
  *
  * To save a restarted node requests, every 128 slots are merged and stored
- * again as a *segment*. Segment `i` is stored before any node writes to a slot
- * of segment `i + 2`. A restarted node reads the segments first, and then the
- * remaining slots. Client requests wait until the node has applied the whole
- * log.
+ * again as a *segment*. Segment `i` is stored before any node writes the first
+ * slot of segment `i + 2`. A restarted node reads the segments first, and then
+ * the remaining slots. Client requests wait until it has applied the whole log.
  *
  * @example
  * ```ts
@@ -221,22 +220,11 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *
    * @example
    * ```ts
-   * import assert from "node:assert/strict";
-   * import { integer, ReplicatedLog } from "glomers";
-   * import { TestCluster } from "glomers/testing";
+   * import { type ReplicatedLog } from "glomers";
    *
-   * const cluster = new TestCluster((node) => {
-   *   const log = new ReplicatedLog(node, "sums", {
-   *     shape: integer,
-   *     apply: (delta) => delta,
-   *     merge: (deltas) => deltas.reduce((a, b) => a + b, 0),
-   *   });
-   *   node.onInit(async () => {
-   *     const { slot, isChosen } = await log.propose(5);
-   *     assert.ok(slot === 0 && isChosen);
-   *   });
-   * });
-   * await cluster.ready();
+   * export async function add(log: ReplicatedLog<number>): Promise<void> {
+   *   while (!(await log.propose(5)).isChosen) await log.catchUp();
+   * }
    * ```
    */
   async propose(entry: T): Promise<{ slot: number; isChosen: boolean }> {
@@ -267,26 +255,30 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
+   * @internal Writes an entry so far ahead that even a busy writer has not taken
+   * the slot yet. The entry is applied only if the log grows up to it.
+   */
+  async writeAhead(entry: T): Promise<void> {
+    for (let lead = 4;; lead *= 2) {
+      const slot = this.#next + lead;
+      // The writer of a segment's first slot has to save earlier segments.
+      if (slot % SEGMENT_SLOTS === 0) continue;
+      if (await this.#slots.writeIfEmpty(slot, ["", entry])) return;
+    }
+  }
+
+  /**
    * Records the entry that was chosen for a slot, as reported by another node.
    * The entry is applied once all earlier slots are known. The node reads any
    * missing slots from lin-kv.
    *
    * @example
    * ```ts
-   * import { integer, ReplicatedLog } from "glomers";
-   * import { TestCluster } from "glomers/testing";
+   * import { type ReplicatedLog } from "glomers";
    *
-   * const cluster = new TestCluster((node) => {
-   *   const log = new ReplicatedLog(node, "sums", {
-   *     shape: integer,
-   *     apply: (delta) => delta,
-   *     merge: (deltas) => deltas.reduce((a, b) => a + b, 0),
-   *   });
-   *   node.onInit(async () => {
-   *     log.learn(1, 7); // Slot 0 is missing, so the log will read it.
-   *   });
-   * });
-   * await cluster.ready();
+   * export function onReport(log: ReplicatedLog<number>): void {
+   *   log.learn(1, 7); // If slot 0 is missing, the log will read it.
+   * }
    * ```
    */
   learn(slot: number, entry: T): void {
@@ -345,20 +337,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    *
    * @example
    * ```ts
-   * import { integer, ReplicatedLog } from "glomers";
-   * import { TestCluster } from "glomers/testing";
+   * import { type ReplicatedLog } from "glomers";
    *
-   * const cluster = new TestCluster((node) => {
-   *   const log = new ReplicatedLog(node, "sums", {
-   *     shape: integer,
-   *     apply: (delta) => delta,
-   *     merge: (deltas) => deltas.reduce((a, b) => a + b, 0),
-   *   });
-   *   node.onInit(async () => {
-   *     await log.catchUp(); // All previously chosen entries are now applied.
-   *   });
-   * });
-   * await cluster.ready();
+   * export async function freshLength(log: ReplicatedLog<number>): Promise<number> {
+   *   await log.catchUp();
+   *   return log.length;
+   * }
    * ```
    */
   catchUp(): Promise<void> {

@@ -116,21 +116,27 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * ```
    */
   async claim(index: number, value: T): Promise<T | Other> {
-    for (;;) {
-      try {
-        // A compare-and-set cannot require a key to be absent. Even with
-        // `create`, it also succeeds if the key already holds `from`. No
-        // placeholder is safe to use as `from`, because another program could
-        // have written that value. Passing the new value as both `from` and
-        // `to` guarantees that an existing value never changes.
-        const options = { ...retry, create: true };
-        await this.kv.cas(this.#key(index), value, value, options);
-        return value;
-      } catch (error) {
-        if (!isCode(error, ErrorCode.preconditionFailed)) throw error;
-      }
+    while (!await this.writeIfEmpty(index, value)) {
       const taken = await this.read(index);
       if (taken !== undefined) return taken;
+    }
+    return value;
+  }
+
+  /** @internal Writes an empty slot, and returns whether it has the value. */
+  async writeIfEmpty(index: number, value: T): Promise<boolean> {
+    try {
+      // A compare-and-set cannot require a key to be absent. Even with
+      // `create`, it also succeeds if the key already holds `from`. No
+      // placeholder is safe to use as `from`, because another program could
+      // have written that value. Passing the new value as both `from` and
+      // `to` guarantees that an existing value never changes.
+      const options = { ...retry, create: true };
+      await this.kv.cas(this.#key(index), value, value, options);
+      return true;
+    } catch (error) {
+      if (!isCode(error, ErrorCode.preconditionFailed)) throw error;
+      return false;
     }
   }
 

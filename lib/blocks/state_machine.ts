@@ -6,6 +6,7 @@
  */
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { groupCommit } from "./groups.ts";
+import { Helping } from "./helping.ts";
 import { IdleReports } from "./idle_reports.ts";
 import { message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
@@ -46,6 +47,8 @@ const LANES = 16;
  * writers need fewer slots.
  */
 const BACKOFF = 4;
+/** How long such a writer retries before it asks for help, in ms. */
+const HELP_DELAY = 20;
 /**
  * The maximum number of other writers' slots to report along with a new slot.
  */
@@ -54,6 +57,8 @@ const MAX_RELAYED = 256;
  * The size of the range of batch numbers that is reserved for each incarnation.
  */
 const INCARNATION = 2 ** 32;
+/** The lane of a call for help, which is an empty batch that counts as applied. */
+const HELP = "help";
 
 /** The options of {@linkcode StateMachine}. */
 export interface StateMachineOptions<C, R> {
@@ -172,11 +177,9 @@ export class StateMachine<C, R> {
   /** The callbacks that wait for results of this node's batches, by number. */
   readonly #inFlight = new Map<number, (results: R[]) => void>();
   readonly #writers: WriterChoice;
-  /**
-   * The last peer to report a slot. This field is cleared when this node
-   * successfully writes a slot.
-   */
-  #lastWriter: string | undefined;
+  readonly #helping: Helping<Batch<C>>;
+  /** The number of `written` messages that have arrived. */
+  #reports = 0;
   /** Queues batches for the next available log slot. */
   readonly #write: (batches: Batch<C>[]) => Promise<void>;
   /**
@@ -185,7 +188,7 @@ export class StateMachine<C, R> {
    */
   readonly #unsent = new Map<string, Slot<C>[]>();
   #sendTimer: Timer | undefined;
-  /** Other writers' slots that this node has read since it last wrote one. */
+  /** Other writers' slots that this node has read since its last report. */
   readonly #toRelay: Slot<C>[] = [];
 
   /**
@@ -228,6 +231,12 @@ export class StateMachine<C, R> {
       (groups: readonly Batch<C>[][]) => this.#writeSlot(groups.flat()),
       { patience: PIPELINE_DELAY },
     );
+    this.#helping = new Helping(node, `${name}/waiting/`, {
+      batches,
+      unapplied: (batches) => this.#unapplied(batches),
+      call: () => this.#log.writeAhead([[HELP, 0, []]]),
+      write: this.#write,
+    });
     node.reveal("state-machine", { machine: this, lanes: this.#applied });
     node.onInit(() => {
       this.#starting = this.#start().finally(() => this.#starting = undefined);
@@ -239,7 +248,7 @@ export class StateMachine<C, R> {
     });
     node.on(this.#written, ({ slots }, { src }) => {
       this.#refuseClients(src);
-      this.#lastWriter = src;
+      this.#reports++;
       this.#writers.heardFrom(src);
       for (const [index, batches] of slots) this.#log.learn(index, batches);
     });
@@ -273,9 +282,16 @@ export class StateMachine<C, R> {
     return number <= (this.#applied.get(lane) ?? 0);
   }
 
+  /** Keeps one copy of each batch that has not been applied. */
+  #unapplied(batches: readonly Batch<C>[]): Batch<C>[] {
+    const byNumber = new Map(batches.map((batch) => [batch[1], batch]));
+    return [...byNumber.values()].filter((batch) => !this.#isApplied(batch));
+  }
+
   #applyOnce(batch: Batch<C>): boolean {
-    if (this.#isApplied(batch)) return false;
     const [lane, number, commands] = batch;
+    if (lane === HELP) this.#helping.onCall();
+    if (this.#isApplied(batch)) return false;
     this.#applied.set(lane, number);
     const results = commands.map((command) => this.#apply(command));
     this.#inFlight.get(number)?.(results);
@@ -309,12 +325,17 @@ export class StateMachine<C, R> {
    * other writer, this node writes the batch itself.
    */
   async #deliver(batch: Batch<C>): Promise<void> {
-    const writer = this.#writers.choose();
-    if (writer !== undefined) {
-      this.#node.send(writer.id, this.#append({ batch }));
-      await this.#node.sleep(writer.timeout);
-      if (!this.#isApplied(batch)) await this.#log.catchUp();
-      if (this.#isApplied(batch)) return;
+    const { writer, timeout } = this.#writers;
+    if (writer !== this.#node.id) {
+      this.#node.send(writer, this.#append({ batch }));
+      const [position, reports] = [this.position, this.#reports];
+      await this.#node.sleep(timeout);
+      // A slow writer may have written the batch by now. But if the log grew fast
+      // or without any report, a link is cut, and looking would take too long.
+      const slowGrowth = reports < this.#reports ? timeout / PIPELINE_DELAY : 1;
+      const isCutOff = this.position - position > slowGrowth;
+      if (!isCutOff && !this.#isApplied(batch)) await this.#log.catchUp();
+      if (this.#isApplied(batch)) return this.#writers.succeeded();
       this.#writers.timedOut(writer);
     }
     await this.#write([batch]);
@@ -323,41 +344,22 @@ export class StateMachine<C, R> {
   // ----------------------------------------------------------- writing batches
 
   async #writeSlot(candidates: readonly Batch<C>[]): Promise<void> {
-    // A batch that was handed over to another writer may be sent back, so
-    // remove duplicates.
-    const batches = distinct(candidates).filter((batch) =>
-      !this.#isApplied(batch)
-    );
+    const batches = this.#unapplied(candidates);
     if (batches.length === 0) return;
     const { slot, isChosen } = await this.#log.propose(batches);
     if (isChosen) {
-      this.#lastWriter = undefined;
+      this.#helping.help();
       return this.#share([slot, batches]);
     }
     // Another node wrote the slot first.
-    this.#handOver(batches);
+    this.#node.after(HELP_DELAY, () => this.#helping.ask(batches));
     await this.#node.sleep(BACKOFF);
     await this.#log.catchUp();
+    this.#share();
     this.#write(batches);
   }
 
-  /**
-   * Forwards batches to the peer that most recently reported a slot. If that
-   * peer keeps winning every slot, this node's own retries would never succeed.
-   */
-  #handOver(batches: readonly Batch<C>[]): void {
-    const writer = this.#lastWriter;
-    if (writer === undefined) return;
-    for (const batch of batches) {
-      if (this.#isApplied(batch)) continue;
-      this.#node.send(writer, this.#append({ batch }));
-    }
-  }
-
-  /**
-   * Saves a slot that was read from lin-kv, so that it is reported to the peers
-   * along with the next slot that this node writes.
-   */
+  /** Saves a slot that was read from lin-kv for this node's next report. */
   #relayLater(slot: Slot<C>): void {
     this.#toRelay.push(slot);
     if (this.#toRelay.length > MAX_RELAYED) this.#toRelay.shift();
@@ -365,17 +367,18 @@ export class StateMachine<C, R> {
 
   /**
    * Reports a slot immediately to the peers that have batches in it, and later
-   * to the other peers. The report also includes the earlier slots that this
-   * node had to read from lin-kv. If a partition kept this node from hearing
-   * about those slots, the peers on the same side have missed them too.
+   * to the other peers. The report includes the slots that this node had to read
+   * from lin-kv, because its side of a partition has missed them too.
    */
-  #share(slot: Slot<C>): void {
-    const relayed = this.#toRelay.splice(0);
+  #share(...written: Slot<C>[]): void {
+    const slots = [...this.#toRelay.splice(0), ...written];
+    if (slots.length === 0) return;
+    const batches = written.flatMap(([, batches]) => batches);
     for (const peer of this.#node.peers) {
       const unsent = this.#unsent.get(peer) ?? [];
-      unsent.push(...relayed, slot);
+      unsent.push(...slots);
       this.#unsent.set(peer, unsent);
-      const hasBatch = slot[1].some(([lane]) => lane.startsWith(`${peer}/`));
+      const hasBatch = batches.some(([lane]) => lane.startsWith(`${peer}/`));
       if (hasBatch) this.#sendSlots(peer);
     }
     this.#sendTimer ??= this.#node.after(SHARE_INTERVAL, () => {
@@ -408,13 +411,4 @@ function merge<C>(batches: readonly Batch<C>[]): Batch<C>[] {
   const merged = batches.flatMap(([, , commands]) => commands);
   const lanes = new Map(batches.map(([lane, number]) => [lane, number]));
   return [...lanes].map(([lane, n], i) => [lane, n, i === 0 ? merged : []]);
-}
-
-/** Keeps one batch for each lane and sequence number. */
-function distinct<C>(batches: readonly Batch<C>[]): readonly Batch<C>[] {
-  if (batches.length === 1) return batches;
-  const byName = new Map(
-    batches.map((batch) => [`${batch[0]} ${batch[1]}`, batch]),
-  );
-  return [...byName.values()];
 }

@@ -276,17 +276,46 @@ async function clusterWithRival(): Promise<Cluster> {
   return cluster;
 }
 
-Deno.test("state machine: a writer that loses a slot forwards its batch to the last writer, unless that was itself", async () => {
-  const cluster = await clusterWithRival();
-  store(cluster, 1, ["n1/0", UNUSED + 2, []]);
-  await cluster.call("n0", say({ word: "forwarded" }));
-  store(cluster, 3, ["n1/0", UNUSED + 3, []]);
-  await cluster.call("n0", say({ word: "not forwarded" }));
-  assert.deepEqual(routesOf(cluster, "append"), ["n0 > n1"]);
-  assert.deepEqual(appendsIn(cluster)[0].batch, proposalsIn(cluster)[0][0]);
+Deno.test("state machine: a writer helps only for a while after a call, and ignores an invalid announcement", async () => {
+  const cluster = await startCluster(3);
+  async function announceAndWrite(number: number): Promise<unknown> {
+    const value = [["n1/0", UNUSED + number, [`${number}`]]];
+    cluster.submit("lin-kv", { type: "write", key: "words/waiting/n1", value });
+    await cluster.call("n0", say({ word: "own" }));
+    await cluster.pass(100);
+    const { words } = await cluster.call("n0", hear());
+    return (words as string[]).at(-1);
+  }
+  cluster.submit("lin-kv", {
+    type: "write",
+    key: "words/waiting/n2",
+    value: 5,
+  });
+  assert.equal(await announceAndWrite(1), "own");
+  store(cluster, 1, ["help", 0, []]);
+  assert.equal(await announceAndWrite(2), "2");
+  await cluster.pass(15_000);
+  assert.equal(await announceAndWrite(3), "own");
 });
 
-Deno.test("state machine: a batch that the winner of its slot has written is neither forwarded nor retried", async () => {
+Deno.test("state machine: a call for help skips taken slots and the first slot of a segment", async () => {
+  const cluster = await startCluster(1);
+  for (let slot = 0; slot < 119; slot++) {
+    await cluster.call("n0", say({ word: "a" }));
+  }
+  for (const slot of [119, 124]) store(cluster, slot, ["n9/0", UNUSED, []]);
+  // The node loses slot 119, and then gets no further.
+  cluster.isLost = (_src, _dest, { key }) => key === "words/120";
+  cluster.submit("n0", say({ word: "b" }).body);
+  await cluster.pass(100);
+  const calls = cluster.sent.filter(({ line }) => line.includes('"help"'));
+  assert.deepEqual(calls.map(({ body }) => body.key), [
+    "words/124",
+    "words/136",
+  ]);
+});
+
+Deno.test("state machine: a batch that the winner of its slot has written is not retried", async () => {
   const cluster = await clusterWithRival();
   const batch: Batch = ["n1/0", UNUSED + 2, ["a"]];
   store(cluster, 1, batch);

@@ -69,10 +69,10 @@ Deno.test("writer choice: a dead deputy delays a command by much less than a dea
   assert.ok(slowest < 250, `${slowest} ms`);
 });
 
-Deno.test("writer choice: a deputy that sends but does not receive is not chosen again at once", async () => {
+Deno.test("writer choice: a deputy that sends but does not receive is avoided after two timeouts", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
-  await round("n4");
+  await round("n4", "n3", "n4");
   const { slowest } = await round("n3", "n4", "n3", "n4");
   assert.ok(slowest < 50, `${slowest} ms`);
 });
@@ -80,18 +80,17 @@ Deno.test("writer choice: a deputy that sends but does not receive is not chosen
 Deno.test("writer choice: a deputy that timed out is accepted again later", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
-  await round("n4");
+  await round("n4", "n3", "n4");
   cluster.isLost = undefined;
-  await cluster.pass(2000);
+  await cluster.pass(6000);
   assert.deepEqual((await round("n3", "n4")).writers, ["n3"]);
 });
 
-Deno.test("writer choice: nodes try a silent owner again after a few seconds", async () => {
+Deno.test("writer choice: nodes do not wait for a silent owner again", async () => {
   const { cluster, round } = await partitionedCluster();
-  cluster.heal();
-  assert.deepEqual((await round("n4")).writers, ["n3"]);
   await cluster.pass(10_000);
-  assert.deepEqual((await round("n4")).writers, ["n0"]);
+  const { slowest } = await round("n3", "n4");
+  assert.ok(slowest < 50, `${slowest} ms`);
 });
 
 Deno.test("writer choice: the owner keeps its role during a pause of less than a second", async () => {
@@ -136,10 +135,8 @@ Deno.test("writer choice: a deputy's late timeout does not count against the own
   cluster.kill("n3");
   cluster.submit("n4", submit().body);
   await cluster.pass(1);
-  cluster.pause("n4"); // until it no longer avoids the owner
-  await cluster.pass(10_000);
-  cluster.resume("n4");
-  await cluster.pass(100);
   cluster.heal();
+  await round("n0");
+  await cluster.pass(1000);
   assert.deepEqual((await round("n4")).writers, ["n0"]);
 });

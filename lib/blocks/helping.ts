@@ -1,0 +1,76 @@
+/**
+ * Lets a busy writer of a shared log write for the writers that lose to it.
+ *
+ * @module
+ */
+import { type Node } from "../node/node.ts";
+import { type Timer } from "../node/runtime.ts";
+import { type Shape } from "../protocol/shapes.ts";
+
+/** How long writers help after a call for help, in ms. */
+const HELP_PERIOD = 10_000;
+/** The mean time between a helper's reads, in ms, which bounds their cost. */
+const READ_INTERVAL = 10;
+const retry = { retry: true };
+
+interface HelpingOptions<B> {
+  readonly batches: Shape<B[]>;
+  /** Removes the batches that are applied or repeated. */
+  readonly unapplied: (batches: readonly B[]) => B[];
+  /** Puts a call for help into the log, where every writer finds it. */
+  readonly call: () => Promise<void>;
+  readonly write: (batches: B[]) => Promise<void>;
+}
+
+/**
+ * The winner of a slot learns of it first, so it can win every later slot too.
+ * A loser therefore announces its batches in lin-kv, which no partition hides,
+ * and the winner writes them (Herlihy, "Wait-Free Synchronization", 1991).
+ * Writers read announcements only after a call, so a lone writer pays nothing.
+ */
+export class Helping<B> {
+  #announced: B[] = [];
+  #calledAt = -Infinity;
+  #pause: Timer | undefined;
+
+  /** @param prefix the start of the key of each node's announcement */
+  constructor(
+    private readonly node: Node,
+    private readonly prefix: string,
+    private readonly options: HelpingOptions<B>,
+  ) {}
+
+  get #callAge(): number {
+    return Math.abs(this.node.now() - this.#calledAt); // The clock may jump.
+  }
+
+  onCall(): void {
+    this.#calledAt = this.node.now();
+  }
+
+  /** Announces batches, and renews the call well before it expires. */
+  ask(batches: readonly B[]): void {
+    const { node: { id, linKv }, options } = this;
+    this.#announced = options.unapplied([...this.#announced, ...batches]);
+    if (this.#announced.length === 0) return;
+    linKv.write(this.prefix + id, this.#announced, retry);
+    if (this.#callAge < HELP_PERIOD / 2) return;
+    this.onCall();
+    options.call();
+  }
+
+  /** Writes the batches that peers have announced, if one has called for help. */
+  help(): void {
+    const { node } = this;
+    if (this.#pause !== undefined || this.#callAge > HELP_PERIOD) return;
+    const pause = READ_INTERVAL * node.ids.length;
+    this.#pause = node.after(pause, () => this.#pause = undefined);
+    for (const peer of node.peers) this.#writeFor(peer);
+  }
+
+  async #writeFor(peer: string): Promise<void> {
+    const { node: { linKv }, options: { batches, unapplied, write } } = this;
+    const value = await linKv.readOr(this.prefix + peer, [], undefined, retry);
+    if (batches.test(value) && unapplied(value).length > 0) await write(value);
+  }
+}
