@@ -1,7 +1,7 @@
 /**
  * Defines the structure of a lesson: a series of steps from a naive program to
  * our solution. Each step has a program, a page of text, and claims about the
- * program, which tests/lessons/lessons_test.ts verifies.
+ * program, which dev/tests/lessons/lessons_test.ts verifies.
  *
  * @module
  */

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { copyFileSync } from "node:fs";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { ENVIRONMENT } from "@glomers/test-support/system";
+import { denoEnvironment } from "@glomers/test-support/system";
 import config from "../../deno.json" with { type: "json" };
 import { ProjectCopy } from "../tools/mutants/planting.ts";
 import { TRIES_ALL } from "@glomers/test-support";
@@ -29,7 +29,7 @@ Deno.test("lock file: run.sh refuses to start the tools if it is out of date", {
   copyFileSync(`${INSTALLATION}run.sh`, script);
   Deno.writeTextFileSync(`${project.folder}/deno.lock`, '{ "version": "5" }');
   const { status, stderr } = spawnSync(script, ["help"], {
-    env: { ...Deno.env.toObject(), ...ENVIRONMENT },
+    env: { ...Deno.env.toObject(), ...denoEnvironment() },
     encoding: "utf8",
   });
   assert.notEqual(status, 0);

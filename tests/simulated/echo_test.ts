@@ -4,6 +4,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
 import { loadWording } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -17,12 +18,16 @@ Deno.test("echo: every request is answered at once, even during partitions", asy
   assert.equal(result.net.servers.msgsPerOp, 0);
 });
 
-Deno.test("echo: a value that cannot be preserved is rejected with the reason", async (t) => {
-  const cluster = new TestCluster(echo, { nodes: 1 });
-  await cluster.ready();
-  const refusal = async (body: string) =>
-    `${(await cluster.request("n0", body).first())?.text}`;
-  const inexact = await refusal('{"type":"echo","echo":1e-400}');
-  await wording.assert(t, inexact);
-  await wording.assert(t, await refusal('{"type":"echo"}'));
-});
+Deno.test(
+  "echo: a value that cannot be preserved is rejected with the reason",
+  needs("permissions"),
+  async (t) => {
+    const cluster = new TestCluster(echo, { nodes: 1 });
+    await cluster.ready();
+    const refusal = async (body: string) =>
+      `${(await cluster.request("n0", body).first())?.text}`;
+    const inexact = await refusal('{"type":"echo","echo":1e-400}');
+    await wording.assert(t, inexact);
+    await wording.assert(t, await refusal('{"type":"echo"}'));
+  },
+);

@@ -3,14 +3,21 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { assertMentions } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
-Deno.test("--help prints a script's flags and their defaults", () => {
-  const script = fileURLToPath(new URL("../../broadcast.ts", import.meta.url));
-  for (const args of [["--help"], ["--durable", "-h"]]) {
-    const { status, stdout, stderr } = spawnSync(script, args, {
-      encoding: "utf8",
-    });
-    assert.deepEqual([status, stderr], [0, ""]);
-    assertMentions(stdout, "--max-wait", 115, "--fan-out", 24, "--durable");
-  }
-});
+Deno.test(
+  "--help prints a script's flags and their defaults",
+  needs("permissions"),
+  () => {
+    const script = fileURLToPath(
+      new URL("../../broadcast.ts", import.meta.url),
+    );
+    for (const args of [["--help"], ["--durable", "-h"]]) {
+      const { status, stdout, stderr } = spawnSync(script, args, {
+        encoding: "utf8",
+      });
+      assert.deepEqual([status, stderr], [0, ""]);
+      assertMentions(stdout, "--max-wait", 115, "--fan-out", 24, "--durable");
+    }
+  },
+);

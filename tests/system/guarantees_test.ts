@@ -7,6 +7,7 @@
  * well as backticks and any text in parentheses.
  */
 import assert from "node:assert/strict";
+import { needs } from "@glomers/test-support/system";
 
 const SOLUTIONS = [
   "echo",
@@ -34,12 +35,16 @@ function guaranteesOf(source: string): string[] {
 for (const solution of SOLUTIONS) {
   for (const suffix of ["test", "networks_test"]) {
     const file = `tests/${solution}_${suffix}.ts`;
-    Deno.test(`each guarantee of ${solution}.ts names a test in ${file}`, () => {
-      const tests = read(file).matchAll(/^Deno\.test\(\s*"\w+: (.*?)",/gm);
-      const names = new Set(tests.map(([, name]) => name.toLowerCase()));
-      const untested = guaranteesOf(read(`${solution}.ts`))
-        .filter((guarantee) => !names.has(guarantee.toLowerCase()));
-      assert.deepEqual(untested, []);
-    });
+    Deno.test(
+      `each guarantee of ${solution}.ts names a test in ${file}`,
+      needs("permissions"),
+      () => {
+        const tests = read(file).matchAll(/^Deno\.test\(\s*"\w+: (.*?)",/gm);
+        const names = new Set(tests.map(([, name]) => name.toLowerCase()));
+        const untested = guaranteesOf(read(`${solution}.ts`))
+          .filter((guarantee) => !names.has(guarantee.toLowerCase()));
+        assert.deepEqual(untested, []);
+      },
+    );
   }
 }

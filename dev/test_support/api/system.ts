@@ -14,7 +14,7 @@ export {
 } from "../system/command_output.ts";
 export { AWKWARD_NAMES, folderWith } from "../system/files.ts";
 export {
-  ENVIRONMENT,
+  denoEnvironment,
   Learner,
   RUN_SH,
   shell,

@@ -12,18 +12,21 @@ import { type Tool } from "./requirements.ts";
 
 export const RUN_SH: string = join(INSTALLATION, "run.sh");
 
-const { denoDir }: { readonly denoDir: string } = JSON.parse(
-  new TextDecoder().decode(
-    new Deno.Command(Deno.execPath(), { args: ["info", "--json"] })
-      .outputSync().stdout,
-  ),
-);
+let denoDir: string | undefined;
 
-/** The variables that make `run.sh` use this Deno and its cache. */
-export const ENVIRONMENT: Readonly<Record<string, string>> = {
-  DENO_DIR: denoDir,
+function findDenoDir(): string {
+  const command = new Deno.Command(Deno.execPath(), {
+    args: ["info", "--json"],
+  });
+  return JSON.parse(new TextDecoder().decode(command.outputSync().stdout))
+    .denoDir;
+}
+
+/** Returns the variables that make `run.sh` use this Deno and its cache. */
+export const denoEnvironment = (): Record<string, string> => ({
+  DENO_DIR: denoDir ??= findDenoDir(),
   PATH: [dirname(Deno.execPath()), Deno.env.get("PATH")].join(delimiter),
-};
+});
 
 /** The exit code of a command, and its stdout followed by its stderr. */
 export interface Ended {
@@ -36,7 +39,7 @@ export async function shell(line: string, cwd: string): Promise<Ended> {
   const { code, stdout, stderr } = await new Deno.Command("sh", {
     args: ["-ec", line],
     cwd,
-    env: { ...ENVIRONMENT, GLOMERS: RUN_SH },
+    env: { ...denoEnvironment(), GLOMERS: RUN_SH },
   }).output();
   const decoder = new TextDecoder();
   return { code, text: decoder.decode(stdout) + decoder.decode(stderr) };

@@ -20,6 +20,9 @@ function outputOf(command: string, input?: string): string | undefined {
   return status === 0 ? stdout.trim() : undefined;
 }
 
+const isGranted = (permission: Deno.PermissionDescriptor): boolean =>
+  Deno.permissions.querySync(permission).state === "granted";
+
 const succeeds = (command: string, input?: string): boolean =>
   outputOf(command, input) !== undefined;
 
@@ -29,6 +32,11 @@ const hasRustTarget = (target: string): boolean =>
 // Programs that a version manager may provide are started, because its shim is
 // on PATH even if no version is installed. `.ci/install_tools` installs them.
 const PROBES = {
+  /** Access to files, processes and the environment, as with `deno test -A`. */
+  permissions: () =>
+    (["read", "write", "run", "env"] as const).every((name) =>
+      isGranted({ name })
+    ),
   linux: () => Deno.build.os === "linux",
   /** The platform of the tracer. */
   "linux-x64": () => Deno.build.os === "linux" && Deno.build.arch === "x86_64",
@@ -56,7 +64,7 @@ const PROBES = {
   "rustc-wasi-threads": () => hasRustTarget("wasm32-wasip1-threads"),
 } satisfies Record<string, () => boolean>;
 
-/** A program, a toolchain or a platform. */
+/** A program, a toolchain, a platform or Deno's permissions. */
 export type Tool = keyof typeof PROBES;
 
 /** A condition for running a test. Slow tests require `TRIES=all`. */
@@ -85,7 +93,8 @@ export function needs(
     .filter((requirement) => requirement !== "TRIES=all")
     .find((tool) => !isAvailable(tool));
   if (missing === undefined) return { ignore: false };
-  if (Deno.env.get("REQUIRE_TOOLS") === "1") {
+  const variable = "REQUIRE_TOOLS";
+  if (isGranted({ name: "env", variable }) && Deno.env.get(variable) === "1") {
     throw new Error(
       `A test needs ${missing}, and REQUIRE_TOOLS=1 forbids skipping it. ` +
         "See .ci/install_tools.",

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { json, message } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { loadWording } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -24,10 +25,14 @@ Deno.test("untyped: a request that declares no reply accepts any reply", async (
   assert.deepEqual(replies, ["news_ok"]);
 });
 
-Deno.test("untyped: a timer called like setTimeout reports the correct argument order", async (t) => {
-  for (const name of ["after", "every"] as const) {
-    // @ts-expect-error: the time comes first
-    const cluster = new TestCluster((node) => node[name](() => {}, 100));
-    await wording.rejects(t, cluster.pass(1));
-  }
-});
+Deno.test(
+  "untyped: a timer called like setTimeout reports the correct argument order",
+  needs("permissions"),
+  async (t) => {
+    for (const name of ["after", "every"] as const) {
+      // @ts-expect-error: the time comes first
+      const cluster = new TestCluster((node) => node[name](() => {}, 100));
+      await wording.rejects(t, cluster.pass(1));
+    }
+  },
+);

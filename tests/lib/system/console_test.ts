@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { needs } from "@glomers/test-support/system";
 
 const library = new URL("../../../lib/maelstrom.ts", import.meta.url).href;
 const input = [
@@ -22,9 +23,12 @@ function outputOf(statements: string): { stdout: string; stderr: string } {
   });
 }
 
-Deno.test("lib: every method of console writes to the log", () => {
-  const methods = ["log", "info", "debug", "dir", "dirxml", "count", "group"];
-  const { stdout, stderr } = outputOf(`
+Deno.test(
+  "lib: every method of console writes to the log",
+  needs("permissions"),
+  () => {
+    const methods = ["log", "info", "debug", "dir", "dirxml", "count", "group"];
+    const { stdout, stderr } = outputOf(`
     for (const name of ${JSON.stringify(methods)}) console[name]("by " + name);
     console.table(["by table"]);
     console.time("by time");
@@ -33,15 +37,19 @@ Deno.test("lib: every method of console writes to the log", () => {
     console.log("got", body);
     console.log(JSON.stringify(body));
     console.log(JSON.stringify(request));`);
-  assert.equal(stdout, "");
-  for (const name of [...methods, "table", "time"]) {
-    assert.ok(stderr.includes(`by ${name}`), name);
-  }
-  assert.match(stderr, /^setting up\n[^]*got \{ type: "echo"[^]*"src":"c0"/);
-});
+    assert.equal(stdout, "");
+    for (const name of [...methods, "table", "time"]) {
+      assert.ok(stderr.includes(`by ${name}`), name);
+    }
+    assert.match(stderr, /^setting up\n[^]*got \{ type: "echo"[^]*"src":"c0"/);
+  },
+);
 
-Deno.test("released: a program can print protocol messages with console.log", () => {
-  const { stdout, stderr } = outputOf(`
+Deno.test(
+  "released: a program can print protocol messages with console.log",
+  needs("permissions"),
+  () => {
+    const { stdout, stderr } = outputOf(`
     const note = (n, src = "n0", dest = "n1") => ({ src, dest, body: { n } });
     const line = (...fields) => JSON.stringify(note(...fields));
     console.log(line(1));
@@ -51,20 +59,25 @@ Deno.test("released: a program can print protocol messages with console.log", ()
     console.log('{"src":"%s","dest":"n1","body":{"n":%d}}', node.id, 6);
     console.log(line(7, "n0", "n0"));
     console.log(line(8, "c0", "n1"));`);
-  assert.deepEqual(
-    stdout.trim().split("\n").map((line) => JSON.parse(line).body.n),
-    [1, 2, 3, 4, 5, 6, 7, 8],
-  );
-  assert.equal(stderr, "setting up\n");
-});
+    assert.deepEqual(
+      stdout.trim().split("\n").map((line) => JSON.parse(line).body.n),
+      [1, 2, 3, 4, 5, 6, 7, 8],
+    );
+    assert.equal(stderr, "setting up\n");
+  },
+);
 
-Deno.test("lib: no method of console writes to stdout", () => {
-  const { stdout, stderr } = outputOf(`
+Deno.test(
+  "lib: no method of console writes to stdout",
+  needs("permissions"),
+  () => {
+    const { stdout, stderr } = outputOf(`
     for (const name in console) {
       const isMethod = typeof console[name] === "function" && name !== "Console";
       if (isMethod) console[name]("text");
     }
     node.log("called all");`);
-  assert.equal(stdout, "");
-  assert.match(stderr, /called all/);
-});
+    assert.equal(stdout, "");
+    assert.match(stderr, /called all/);
+  },
+);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
 import { fileURLToPath } from "node:url";
 import { assertMentions, loadWording } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -114,71 +115,95 @@ async function assertStartFails(
   );
 }
 
-Deno.test("file disk: an acknowledged element survives SIGKILL", () =>
-  withElement(async (folder) => {
-    const node = new NodeProcess(folder);
-    node.ask({ type: "read" });
-    assert.match(await node.until("read_ok"), /"value":\["kept"\]/);
-    assert.equal((await node.end()).code, 0);
-  }));
+Deno.test(
+  "file disk: an acknowledged element survives SIGKILL",
+  needs("permissions"),
+  () =>
+    withElement(async (folder) => {
+      const node = new NodeProcess(folder);
+      node.ask({ type: "read" });
+      assert.match(await node.until("read_ok"), /"value":\["kept"\]/);
+      assert.equal((await node.end()).code, 0);
+    }),
+);
 
-Deno.test("file disk: a damaged log or one with the wrong owner or version is rejected and left unchanged", (t) =>
-  withElement(async (folder) => {
-    await Deno.rename(`${folder}/data/n0`, `${folder}/data/n1`);
-    await assertStartFails(t, folder, { id: "n1" });
-    await Deno.rename(`${folder}/data/n1`, `${folder}/data/n0`);
-    const good = await readSetFile(folder);
-    const path = `${folder}/data/n0/set`;
-    await Deno.writeTextFile(path, good.replace("owner", "Owner"));
-    await assertStartFails(t, folder);
-    await Deno.writeTextFile(path, asVersion(2, good));
-    await assertStartFails(t, folder);
-    await Deno.writeTextFile(path, "hello\n");
-    await assertStartFails(t, folder);
-  }));
+Deno.test(
+  "file disk: a damaged log or one with the wrong owner or version is rejected and left unchanged",
+  needs("permissions"),
+  (t) =>
+    withElement(async (folder) => {
+      await Deno.rename(`${folder}/data/n0`, `${folder}/data/n1`);
+      await assertStartFails(t, folder, { id: "n1" });
+      await Deno.rename(`${folder}/data/n1`, `${folder}/data/n0`);
+      const good = await readSetFile(folder);
+      const path = `${folder}/data/n0/set`;
+      await Deno.writeTextFile(path, good.replace("owner", "Owner"));
+      await assertStartFails(t, folder);
+      await Deno.writeTextFile(path, asVersion(2, good));
+      await assertStartFails(t, folder);
+      await Deno.writeTextFile(path, "hello\n");
+      await assertStartFails(t, folder);
+    }),
+);
 
-Deno.test("file disk: --data-dir must name an existing folder that the program may access", (t) =>
-  withElement(async (folder) => {
-    const named = (name: string) => ({ args: ["--data-dir", name] });
-    for (const name of ["data/none", "data/n0/set", "/tmp"]) {
-      await assertStartFails(t, folder, named(name));
-    }
-    const node = new NodeProcess(folder, { args: ["--data-dir"] });
-    const { code, err } = await node.end();
-    assert.equal(code, 1);
-    await wording.assert(t, err);
-  }));
+Deno.test(
+  "file disk: --data-dir must name an existing folder that the program may access",
+  needs("permissions"),
+  (t) =>
+    withElement(async (folder) => {
+      const named = (name: string) => ({ args: ["--data-dir", name] });
+      for (const name of ["data/none", "data/n0/set", "/tmp"]) {
+        await assertStartFails(t, folder, named(name));
+      }
+      const node = new NodeProcess(folder, { args: ["--data-dir"] });
+      const { code, err } = await node.end();
+      assert.equal(code, 1);
+      await wording.assert(t, err);
+    }),
+);
 
-Deno.test("file disk: a folder that another process uses is refused", (t) =>
-  withElement(async (folder) => {
-    const first = new NodeProcess(folder);
-    await first.until("init_ok");
-    await assertStartFails(t, folder);
-    assert.equal((await first.end()).code, 0);
-  }));
+Deno.test(
+  "file disk: a folder that another process uses is refused",
+  needs("permissions"),
+  (t) =>
+    withElement(async (folder) => {
+      const first = new NodeProcess(folder);
+      await first.until("init_ok");
+      await assertStartFails(t, folder);
+      assert.equal((await first.end()).code, 0);
+    }),
+);
 
-Deno.test("file disk: a node with a full disk exits without acknowledging the write", () =>
-  withElement(async (folder) => {
-    const node = new NodeProcess(folder, { limit: "8" });
-    node.ask({ type: "add", element: "x".repeat(20_000) });
-    const { code, out, err } = await node.end();
-    assert.equal(code, 1);
-    assert.doesNotMatch(out, /add_ok/);
-    assertMentions(err, "n0", "--data-dir", "set");
-    const again = new NodeProcess(folder);
-    again.ask({ type: "read" });
-    assert.match(await again.until("read_ok"), /"value":\["kept"\]/);
-    await again.end();
-  }));
+Deno.test(
+  "file disk: a node with a full disk exits without acknowledging the write",
+  needs("permissions"),
+  () =>
+    withElement(async (folder) => {
+      const node = new NodeProcess(folder, { limit: "8" });
+      node.ask({ type: "add", element: "x".repeat(20_000) });
+      const { code, out, err } = await node.end();
+      assert.equal(code, 1);
+      assert.doesNotMatch(out, /add_ok/);
+      assertMentions(err, "n0", "--data-dir", "set");
+      const again = new NodeProcess(folder);
+      again.ask({ type: "read" });
+      assert.match(await again.until("read_ok"), /"value":\["kept"\]/);
+      await again.end();
+    }),
+);
 
 for (const script of ["echo", "counter"]) {
-  Deno.test(`file disk: ${script}.ts uses no disk and rejects --data-dir`, async (t) => {
-    const { code, stderr } = await new Deno.Command(
-      fileURLToPath(new URL(`../../../${script}.ts`, import.meta.url)),
-      { args: ["--data-dir", "data"], stdin: "null" },
-    ).output();
-    assert.equal(code, 1);
-    assertMentions(decoder.decode(stderr), "--data-dir");
-    await wording.assert(t, decoder.decode(stderr));
-  });
+  Deno.test(
+    `file disk: ${script}.ts uses no disk and rejects --data-dir`,
+    needs("permissions"),
+    async (t) => {
+      const { code, stderr } = await new Deno.Command(
+        fileURLToPath(new URL(`../../../${script}.ts`, import.meta.url)),
+        { args: ["--data-dir", "data"], stdin: "null" },
+      ).output();
+      assert.equal(code, 1);
+      assertMentions(decoder.decode(stderr), "--data-dir");
+      await wording.assert(t, decoder.decode(stderr));
+    },
+  );
 }

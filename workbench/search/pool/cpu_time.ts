@@ -14,8 +14,8 @@ import { readStat } from "@glomers/cluster/system";
  */
 const WALL_CLOCK_FACTOR = 10;
 
-/** Whether the CPU time of other processes is available, as it is on Linux. */
-const hasProcStat = existsSync("/proc/self/stat");
+/** Checks whether the CPU time of other processes is available, as it is on Linux. */
+const hasProcStat = (): boolean => existsSync("/proc/self/stat");
 
 /** A process, with its place in the process tree. */
 interface Process {
@@ -91,13 +91,13 @@ export function afterCpuTime(
   const wallDeadline = performance.now() + WALL_CLOCK_FACTOR * limit * 1000;
   let timer = setTimeout(() => {
     // Avoid scanning all processes here, because few runs reach the limit.
-    const used = hasProcStat ? cpuSecondsWithChildren(pid) : wallSeconds();
+    const used = hasProcStat() ? cpuSecondsWithChildren(pid) : wallSeconds();
     wait(limit, used + limit);
   }, Math.min(PRECISION, limit) * 1000);
   const wait = (seconds: number, cpuDeadline: number): void => {
     timer = setTimeout(() => {
       const left = cpuDeadline -
-        (hasProcStat ? cpuSecondsOfTree(pid) : wallSeconds());
+        (hasProcStat() ? cpuSecondsOfTree(pid) : wallSeconds());
       if (left <= 0 || performance.now() >= wallDeadline) callback();
       else wait(Math.max(left, PRECISION), cpuDeadline);
     }, seconds * 1000);
@@ -125,7 +125,7 @@ function sample(pid: number): void {
  * @returns a function to call before the worker is killed, or once it has exited
  */
 export function meterWorker(pid: number): () => void {
-  if (hasProcStat) workers.set(pid, 0);
+  if (hasProcStat()) workers.set(pid, 0);
   return () => {
     sample(pid);
     workers.delete(pid);
@@ -144,7 +144,7 @@ function cpuSecondsOfCommand(): number {
  * workers have used since this call. Without `/proc`, it reports real time.
  */
 export function startCpuStopwatch(): () => number {
-  const read = hasProcStat ? cpuSecondsOfCommand : wallSeconds;
+  const read = hasProcStat() ? cpuSecondsOfCommand : wallSeconds;
   const start = read();
   let last = { at: -Infinity, seconds: 0 };
   return () => {

@@ -6,6 +6,7 @@ import { RaftLog } from "@glomers/maelstrom/raft-log";
 import { Random } from "@glomers/cluster";
 import { SimulatedDisk } from "@glomers/cluster/components";
 import { assertMentions, loadWording } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -78,49 +79,70 @@ async function assertOpenFails(
   return message;
 }
 
-Deno.test("raft log: a corrupted or truncated ballot always fails with the same message", async (t) => {
-  const { ballot, log } = await savedFiles(2);
-  const messages = new Set<string>();
-  for (let bit = 0; bit < 8 * ballot.length; bit++) {
-    const corrupted = ballot.slice();
-    corrupted[bit >> 3] ^= 1 << (bit & 7);
-    messages.add(await assertOpenFails({ ballot: corrupted, log }, "ballot"));
-  }
-  for (let length = 0; length < ballot.length; length++) {
-    messages.add(
-      await assertOpenFails({ ballot: ballot.slice(0, length), log }, "ballot"),
-    );
-  }
-  await wording.assert(t, [...messages].join("\n"));
-});
+Deno.test(
+  "raft log: a corrupted or truncated ballot always fails with the same message",
+  needs("permissions"),
+  async (t) => {
+    const { ballot, log } = await savedFiles(2);
+    const messages = new Set<string>();
+    for (let bit = 0; bit < 8 * ballot.length; bit++) {
+      const corrupted = ballot.slice();
+      corrupted[bit >> 3] ^= 1 << (bit & 7);
+      messages.add(await assertOpenFails({ ballot: corrupted, log }, "ballot"));
+    }
+    for (let length = 0; length < ballot.length; length++) {
+      messages.add(
+        await assertOpenFails(
+          { ballot: ballot.slice(0, length), log },
+          "ballot",
+        ),
+      );
+    }
+    await wording.assert(t, [...messages].join("\n"));
+  },
+);
 
-Deno.test("raft log: damage before the last entry fails without advice to discard the log", async (t) => {
-  const { ballot, log } = await savedFiles(3);
-  const text = new TextDecoder().decode(log);
-  for (const [old, other] of [["owner", "Owner"], ['"index":2', '"index":9']]) {
-    const corrupted = new TextEncoder().encode(text.replace(old, other));
+Deno.test(
+  "raft log: damage before the last entry fails without advice to discard the log",
+  needs("permissions"),
+  async (t) => {
+    const { ballot, log } = await savedFiles(3);
+    const text = new TextDecoder().decode(log);
+    for (
+      const [old, other] of [["owner", "Owner"], ['"index":2', '"index":9']]
+    ) {
+      const corrupted = new TextEncoder().encode(text.replace(old, other));
+      await wording.assert(
+        t,
+        await assertOpenFails({ ballot, log: corrupted }, "log"),
+      );
+    }
     await wording.assert(
       t,
-      await assertOpenFails({ ballot, log: corrupted }, "log"),
+      await assertOpenFails({ ballot, log: new Uint8Array() }, "log"),
     );
-  }
-  await wording.assert(
-    t,
-    await assertOpenFails({ ballot, log: new Uint8Array() }, "log"),
-  );
-});
+  },
+);
 
-Deno.test("raft log: a log without a ballot is rejected even if it has no entries", async (t) => {
-  for (const entries of [0, 3]) {
-    const { log } = await savedFiles(entries);
-    await wording.assert(t, await assertOpenFails({ log }, "ballot"));
-  }
-});
+Deno.test(
+  "raft log: a log without a ballot is rejected even if it has no entries",
+  needs("permissions"),
+  async (t) => {
+    for (const entries of [0, 3]) {
+      const { log } = await savedFiles(entries);
+      await wording.assert(t, await assertOpenFails({ log }, "ballot"));
+    }
+  },
+);
 
-Deno.test("raft log: a ballot with a term is rejected if the log is missing", async (t) => {
-  const { ballot } = await savedFiles(3);
-  await wording.assert(t, await assertOpenFails({ ballot }, "log"));
-});
+Deno.test(
+  "raft log: a ballot with a term is rejected if the log is missing",
+  needs("permissions"),
+  async (t) => {
+    const { ballot } = await savedFiles(3);
+    await wording.assert(t, await assertOpenFails({ ballot }, "log"));
+  },
+);
 
 Deno.test("raft log: a ballot with a vote is accepted with a log that has no entries", async () => {
   const log = new RaftLog(integer);

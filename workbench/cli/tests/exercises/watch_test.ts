@@ -5,7 +5,7 @@ import { repeatOnChange } from "../../commands/exercises/watch.ts";
 import { SourceWatcher } from "../../project/source_watcher.ts";
 import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
-import { ENVIRONMENT, Learner, RUN_SH } from "@glomers/test-support/system";
+import { denoEnvironment, Learner, RUN_SH } from "@glomers/test-support/system";
 
 /** The exit code that a shell reports for SIGINT. */
 const INTERRUPTED = 130;
@@ -72,7 +72,7 @@ Deno.test({
     const child = new Deno.Command(RUN_SH, {
       args: ["watch"],
       cwd: learner.root,
-      env: ENVIRONMENT,
+      env: denoEnvironment(),
       stdout: "piped",
     }).spawn();
     const waitingFor: string[] = [];

@@ -12,7 +12,11 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { shortHash } from "@glomers/search";
 import { SeedPool } from "@glomers/search/pool";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
-import { ENVIRONMENT, folderWith, RUN_SH } from "@glomers/test-support/system";
+import {
+  denoEnvironment,
+  folderWith,
+  RUN_SH,
+} from "@glomers/test-support/system";
 import { checkFlags } from "../../commands/simulate/choose_host.ts";
 import { prepareDebugging } from "../../commands/simulate/debug.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
@@ -206,7 +210,7 @@ for (const isBundled of [false, true]) {
         cwd: fixture.folder.path,
         env: {
           ...Deno.env.toObject(),
-          ...ENVIRONMENT,
+          ...denoEnvironment(),
           GLOMERS_NO_BUNDLE: isBundled ? "" : "1",
         },
       });

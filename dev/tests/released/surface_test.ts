@@ -14,7 +14,7 @@ import { surfaceOf } from "./surface.ts";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = fileURLToPath(new URL("../../..", import.meta.url));
 
 /** The modules that the docs of any release list as import paths. */
 const modules = [

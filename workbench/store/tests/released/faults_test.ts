@@ -3,10 +3,15 @@ import assert from "node:assert/strict";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { echo } from "@glomers/solutions";
-import { storedOptions } from "@glomers/store";
+import { storedOptions } from "../../api/mod.ts";
 
 const read = (name: string): string =>
-  Deno.readTextFileSync(new URL(`f77e98e1/faults/${name}`, import.meta.url));
+  Deno.readTextFileSync(
+    new URL(
+      `../../../../tests/released/f77e98e1/faults/${name}`,
+      import.meta.url,
+    ),
+  );
 
 Deno.test("released: a run with nemeses and --keep-faults replays with the same history", async () => {
   const options = storedOptions(JSON.parse(read("test.json")));

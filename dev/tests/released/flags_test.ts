@@ -4,14 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { flagsIn, outputOf } from "./flags.ts";
-import { RELEASES } from "./releases.ts";
+import { RELEASES } from "@glomers/solutions/releases";
 import { TRIES_ALL } from "@glomers/test-support";
 
 /** The commands that are tested by default. Each test starts a process. */
 const MAIN_COMMANDS = ["test", "simulate", "check"];
 
 const released = RELEASES.flatMap((commit) =>
-  Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))
+  Deno.readTextFileSync(
+    new URL(`../../../tests/released/${commit}/flags.txt`, import.meta.url),
+  )
     .trim().split("\n").map((line) => {
       const [command, ...flags] = line.split(" ");
       return { commit, command, flags };

@@ -20,7 +20,7 @@ import { kindsOf, type TestResult } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { triedOf, tries } from "@glomers/test-support";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
 
 const steps = lessons.flatMap((lesson) =>

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { parseRun } from "@glomers/cluster/options";
 import { echo } from "@glomers/solutions";
-import { type Stored, storedOptions } from "@glomers/store";
-import { replay } from "@glomers/store/run";
+import { type Stored, storedOptions } from "../../api/mod.ts";
+import { replay } from "../../run.ts";
 
 const readJson = (path: string | URL): Stored =>
   JSON.parse(Deno.readTextFileSync(path));
@@ -44,7 +44,10 @@ Deno.test("released: a new run stores its options by their released names, in or
 });
 
 Deno.test("released: the options of a stored run keep their values", () => {
-  const file = new URL("ba08fa6a/lin-kv/test.json", import.meta.url);
+  const file = new URL(
+    "../../../../tests/released/ba08fa6a/lin-kv/test.json",
+    import.meta.url,
+  );
   assert.partialDeepStrictEqual(storedOptions(readJson(file)), {
     timeLimitSeconds: 3,
     nemesisIntervalSeconds: 10,

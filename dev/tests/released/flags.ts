@@ -9,7 +9,7 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
-const MAIN = fileURLToPath(new URL("../../glomers.ts", import.meta.url));
+const MAIN = fileURLToPath(new URL("../../../glomers.ts", import.meta.url));
 
 /** Matches the left column of a list of flags, or the aliases of a flag. */
 const DEFINITION =

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { folderWith, needs } from "@glomers/test-support/system";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
 const releases = ["f77e98e1", "abb4aac6", "126f4e3e"];
 const searches = [

@@ -12,7 +12,7 @@ const documented: Readonly<Record<string, string>> = {
 
 for (const [path, name] of Object.entries(documented)) {
   Deno.test(`released: ${path} exports ${name}`, async () => {
-    const module: Record<string, unknown> = await import(`../../${path}`);
+    const module: Record<string, unknown> = await import(`../../../${path}`);
     assert.equal(typeof module[name], "function");
   });
 }
@@ -26,7 +26,7 @@ const documentedTypes: Readonly<Record<string, string>> = {
 
 for (const [path, name] of Object.entries(documentedTypes)) {
   Deno.test(`released: ${path} exports the type ${name}`, async () => {
-    const url = new URL(`../../${path}`, import.meta.url);
+    const url = new URL(`../../../${path}`, import.meta.url);
     await import(url.href);
     assert.match(
       Deno.readTextFileSync(url),

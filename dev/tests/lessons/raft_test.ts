@@ -10,7 +10,7 @@ import { type LogChange } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun } from "@glomers/cluster/options";
 
-const root = new URL("../../", import.meta.url);
+const root = new URL("../../../", import.meta.url);
 
 /** A page rounds a time up to the next multiple of this interval, in ms. */
 const PRECISION = 10;

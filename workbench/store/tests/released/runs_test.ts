@@ -1,0 +1,120 @@
+/** Checks that runs stored by earlier releases still open without loss. */
+import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { type CheckResult } from "@glomers/checkers/history";
+import { type TestResult } from "@glomers/cluster";
+import { TRIES_ALL } from "@glomers/test-support";
+import { CheckFolder } from "@glomers/test-support/system";
+import { storedOptions } from "../../api/mod.ts";
+import { readStoredRun } from "../../stored_run.ts";
+
+const root = fileURLToPath(new URL("../../../../", import.meta.url));
+const linKv = `${root}tests/released/9ad586c/lin-kv`;
+
+const runs = [
+  { of: "79bc596", name: "txn-rw-register", operations: 41, messages: 117 },
+  { of: "79bc596", name: "broadcast", operations: 22, messages: 90 },
+  { of: "9ad586c", name: "lin-kv", operations: 21, messages: 158 },
+  { of: "d4a792c", name: "lin-kv", operations: 45, messages: 278 },
+  { of: "d4a792c", name: "broadcast", operations: 19, messages: 98 },
+  { of: "10443e1e", name: "lin-kv", operations: 52, messages: 324 },
+  { of: "10443e1e", name: "broadcast", operations: 21, messages: 103 },
+  { of: "ba08fa6a", name: "lin-kv", operations: 49, messages: 308 },
+  { of: "ba08fa6a", name: "broadcast", operations: 18, messages: 89 },
+  { of: "44478b2c", name: "lin-kv", operations: 46, messages: 298 },
+  { of: "44478b2c", name: "broadcast", operations: 18, messages: 93 },
+  { of: "f77e98e1", name: "lin-kv", operations: 49, messages: 302 },
+  { of: "f77e98e1", name: "broadcast", operations: 18, messages: 101 },
+  { of: "abb4aac6", name: "lin-kv", operations: 51, messages: 358 },
+  { of: "abb4aac6", name: "broadcast", operations: 13, messages: 75 },
+  { of: "126f4e3e", name: "lin-kv", operations: 44, messages: 290 },
+  { of: "126f4e3e", name: "broadcast", operations: 20, messages: 103 },
+];
+
+for (const { of, name, operations, messages } of runs) {
+  Deno.test(
+    `released: a run of ${of} renders fully and keeps its verdict, ${name}`,
+    {
+      ignore: !TRIES_ALL && of !== runs[0].of,
+    },
+    async () => {
+      const folder = `${root}tests/released/${of}/${name}`;
+      const run = await readStoredRun(folder);
+      const resultsIn = (folder: string): TestResult =>
+        JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
+      const then = resultsIn(folder);
+      // Reading adds a note if any part of the run is missing.
+      assert.deepEqual([run.valid, run.notes], [true, then.notes ?? []]);
+      assert.equal(run.operations.length, operations);
+      assert.equal(run.messages?.count, messages);
+
+      using desk = new CheckFolder();
+      const { code, out } = await desk.check(folder, "--no-report");
+      assert.equal(code, 0, out);
+      const now = resultsIn(`${desk.path}/store/latest`);
+      assert.partialDeepStrictEqual(
+        now.workload,
+        withoutEmptyExplanation(then.workload),
+      );
+      assert.partialDeepStrictEqual(
+        now.stats,
+        withoutEmptyExplanation(then.stats),
+      );
+    },
+  );
+}
+
+/** Drops an empty explanation, which the first release included in results. */
+function withoutEmptyExplanation(
+  { explanation, ...result }: CheckResult,
+): Partial<CheckResult> {
+  return (explanation ?? []).length === 0 ? result : { ...result, explanation };
+}
+
+Deno.test("released: a history truncated by a kill is not treated as complete", async () => {
+  const folder = await Deno.makeTempDir();
+  try {
+    cpSync(linKv, folder, { recursive: true });
+    const history = await Deno.readTextFile(`${folder}/history.jsonl`);
+    const half = history.split("\n").slice(0, 20).join("\n");
+    await Deno.writeTextFile(`${folder}/history.jsonl`, half);
+    const { notes } = await readStoredRun(folder);
+    assert.match(
+      notes.join(),
+      /history is truncated: it has \d+ of 21 operations/,
+    );
+    using desk = new CheckFolder();
+    const { code, err } = await desk.check(folder, "--no-report");
+    assert.equal(code, 2);
+    assert.match(err, /history is truncated: it has \d+ of 21 operations/);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});
+
+Deno.test("released: a run in a newer format is rejected with the reason", async () => {
+  const folder = await Deno.makeTempDir();
+  try {
+    cpSync(linKv, folder, { recursive: true });
+    const results = JSON.parse(
+      await Deno.readTextFile(`${folder}/results.json`),
+    );
+    const later = JSON.stringify({ ...results, format: 1000 });
+    await Deno.writeTextFile(`${folder}/results.json`, later);
+    await assert.rejects(
+      readStoredRun(folder),
+      /format 1000.* upgrade glomers/,
+    );
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});
+
+Deno.test("released: a check stored by 9ad586c distinguishes the input format from the storage format", () => {
+  const checkOptions = { workload: "bank", own: {}, file: "history.edn" };
+  assert.deepEqual(
+    storedOptions({ ...checkOptions, format: "edn" }),
+    checkOptions,
+  );
+});
