@@ -101,7 +101,8 @@ export function needs(
     );
   }
   if (!reported.has(missing)) {
-    console.warn(`Skipping the tests that need ${missing}.`);
+    const advice = missing === "permissions" ? " Pass -A to run them." : "";
+    console.warn(`Skipping the tests that need ${missing}.${advice}`);
     reported.add(missing);
   }
   return { ignore: true };

@@ -55,7 +55,7 @@ export interface TestResult {
    * 1.
    */
   readonly latencies: Quantiles;
-  /** The figures, which searches and runs stored before 1.4.0 omit. */
+  /** The figures, which searches and older stored runs omit. */
   readonly figures?: RunFigures;
   /** Operations invoked by clients. */
   readonly operations: number;

@@ -124,7 +124,7 @@ export async function retrySaved(
       : countOf(old.length, "saved failure");
     const flags = new Intl.ListFormat("en").format(old[0].borrowed);
     notes.push(
-      `${subject} ran with this search's ${flags}, because releases before 1.3.0 did not save these settings.`,
+      `${subject} ran with this search's ${flags}, because files of format version 1 do not record these settings.`,
     );
   }
   return { outcomes, failures, notes };

@@ -9,6 +9,7 @@ import {
   NEMESIS,
   type Quantiles,
 } from "@glomers/checkers/history";
+import { copyJson } from "@glomers/common";
 import { type NetStats } from "../../network/journal.ts";
 import { isAnswer, sendsNoRequest } from "./answers.ts";
 import { type Meter, type TrafficRate } from "./meter.ts";
@@ -98,7 +99,7 @@ export function figuresOfRun(
   }
   const fraction = (part: number, total: number): number =>
     total === 0 ? 1 : part / total;
-  return {
+  const figures: RunFigures = {
     ...basicFigures(statistics),
     ok: fraction(count.ok, count.invoked),
     answered: fraction(count.answered, count.invoked - count.withoutRequest),
@@ -106,4 +107,6 @@ export function figuresOfRun(
     idleTraffic,
     longestOutage: longestOutage(history),
   };
+  // The copy omits absent figures, which `results.edn` would list as nil.
+  return copyJson(figures);
 }
