@@ -10,7 +10,7 @@ import { type Shape } from "../protocol/shapes.ts";
 /** How long writers help after a call for help, in ms. */
 const HELP_PERIOD = 10_000;
 /** The mean time between a helper's reads, in ms, which bounds their cost. */
-const READ_INTERVAL = 10;
+const READ_INTERVAL = 5;
 const retry = { retry: true };
 
 interface HelpingOptions<B> {

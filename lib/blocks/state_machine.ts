@@ -355,7 +355,7 @@ export class StateMachine<C, R> {
     this.#node.after(HELP_DELAY, () => this.#helping.ask(batches));
     await this.#node.sleep(BACKOFF);
     await this.#log.catchUp();
-    this.#share();
+    if (this.#writers.writer === this.#node.id) this.#share();
     this.#write(batches);
   }
 
