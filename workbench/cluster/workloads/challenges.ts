@@ -471,6 +471,8 @@ export interface Comparison {
   readonly variant: string;
   /** A description of each missed target. Empty if the variant is solved. */
   readonly missed: readonly string[];
+  /** The figures that missed their targets. */
+  readonly exceeded: readonly (keyof Targets)[];
   /** A description of the targets. */
   readonly targetsText: string;
 }
@@ -491,8 +493,9 @@ export function compare(
   return variants(challenge).flatMap((variant) => {
     const targets = challenge.targets?.[variant];
     if (targets === undefined) return [];
-    const missed = figures
-      .filter((name) => !((run[name] ?? NaN) < targets[name]))
+    const exceeded = figures
+      .filter((name) => !((run[name] ?? NaN) < targets[name]));
+    const missed = exceeded
       .map((name) =>
         `${run[name]?.toFixed(1) ?? "no"} ${units[name]}; fly.io requires ` +
         `less than ${targets[name]}`
@@ -500,6 +503,6 @@ export function compare(
     const { msgsPerOp, median, max } = targets;
     const targetsText =
       `below ${msgsPerOp} msgs/op, ${median} ms median, ${max} ms max`;
-    return [{ variant, missed, targetsText }];
+    return [{ variant, missed, exceeded, targetsText }];
   });
 }

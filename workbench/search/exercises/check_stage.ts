@@ -227,7 +227,7 @@ class StageChecker {
       ),
       want: "figures" as const,
     }));
-    const measured: RunFigures[] = [];
+    const measured = new Map<RunFigures, FailingRun>();
     for await (const [{ run }, verdict] of this.options.runner.all(jobs)) {
       if ((verdict.asMaelstrom ?? verdict).valid !== true) {
         return this.#update({ first: { run, verdict } });
@@ -235,10 +235,20 @@ class StageChecker {
       if (verdict.figures === undefined) {
         throw new Error(`the run with seed ${run.seed} returned no figures`);
       }
-      measured.push(verdict.figures);
+      measured.set(verdict.figures, { run, verdict });
     }
-    const figures = worstFigures(measured);
-    this.#update({ figures, exceeded: exceededLimits(figures, limits) });
+    const figures = worstFigures([...measured.keys()]);
+    const exceeded = exceededLimits(figures, limits);
+    const name = exceeded.at(-1);
+    const worst = name &&
+      measured.keys().find((run) =>
+        worstFigures([run])[name] === figures[name]
+      );
+    this.#update({
+      figures,
+      exceeded,
+      ...worst && { overLimit: measured.get(worst) },
+    });
   }
 
   async #shrink(first: FailingRun): Promise<void> {

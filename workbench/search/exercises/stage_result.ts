@@ -42,6 +42,8 @@ export interface StageResult {
   readonly figures?: Figures;
   /** The figures that did not stay below the stage's limits. */
   readonly exceeded: readonly (keyof Figures)[];
+  /** The run with the worst value of the last of those figures. */
+  readonly overLimit?: FailingRun;
 }
 
 /** Returns the highest level that a check has established, if any. */

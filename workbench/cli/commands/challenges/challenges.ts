@@ -184,6 +184,21 @@ export function explain(
   return [heading, ...lines.map(indent)].join("\n");
 }
 
+/** Shows why a valid run missed fly.io's targets, if it did. */
+async function explainTargets(
+  { valid, comparisons, storePath, command }: FinishedRun,
+): Promise<void> {
+  const exceeded = comparisons.flatMap(({ exceeded }) => exceeded);
+  if (valid !== true || exceeded.length === 0) return;
+  // Imported on demand, because it loads the analysis of runs.
+  const { describeMisses } = await import("../exercises/missed_limits.ts");
+  // The notes of the run already have the route of its slowest value.
+  const causes = exceeded.includes("msgsPerOp")
+    ? await describeMisses(["msgsPerOp"], storePath)
+    : [];
+  inform([...row("replay", command), ...causes].map(indent).join("\n\n"));
+}
+
 /** Runs the challenges, concurrently where possible. */
 async function runAll(
   request: ChallengeRequest,
@@ -316,6 +331,7 @@ async function main(
       : pages.enqueue(line.storePath, line.command);
     const text = explain(line, output.verbose, report);
     if (text !== "") inform(`\n${text}`);
+    if (!request.maelstrom) await explainTargets(line);
   }
   if (signal.aborted) {
     inform("\nInterrupted. All nodes have been stopped.");

@@ -28,7 +28,13 @@ import {
   type TestOptions,
 } from "../test.ts";
 import { type CheckSettings, printFailedRun } from "./failed_run.ts";
+import { explainMissedLimits } from "./missed_limits.ts";
 import { formatFigures } from "./stage_text.ts";
+
+interface RepeatableResult extends TestResult {
+  /** The command that repeats the run. */
+  readonly replay: string;
+}
 
 const MAY_NOT_REPEAT =
   "This failure was found in real time, so it may not repeat.";
@@ -55,7 +61,7 @@ export async function checkInRealTime(
   if (limits === undefined) return "strict";
   const measured = await runOnce(flags, program, settings);
   if (measured.valid !== true) return await tryFlyIo();
-  if (meetsLimits(stage, measured)) return "strict";
+  if (await meetsLimits(stage, measured, settings)) return "strict";
   return withFlyIoLimits(stage).benchmark.limits ? undefined : await tryFlyIo();
 }
 
@@ -97,7 +103,13 @@ async function runFlyIoTest(
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
   if (result.asMaelstrom?.valid === true) {
-    return meetsLimits(withFlyIoLimits(stage), result) ? "fly.io" : undefined;
+    const measured = { ...result, replay: testCommandFor(options) };
+    const passed = await meetsLimits(
+      withFlyIoLimits(stage),
+      measured,
+      settings,
+    );
+    return passed ? "fly.io" : undefined;
   }
   if (settings.flyIoOnly) {
     await printFailedRun(result, testCommandFor(options), settings, [
@@ -108,13 +120,19 @@ async function runFlyIoTest(
 }
 
 /** Compares a run with a stage's limits, and prints the comparison. */
-function meetsLimits(stage: Stage, measured: TestResult): boolean {
+async function meetsLimits(
+  stage: Stage,
+  measured: RepeatableResult,
+  { rebuild }: CheckSettings,
+): Promise<boolean> {
   const { limits } = stage.benchmark;
   if (limits === undefined) return true;
   const figures = worstFigures([basicFigures(measured)]);
   const exceeded = exceededLimits(figures, limits);
   inform(`\n${formatFigures(stage, figures, exceeded)}`);
-  return exceeded.length === 0;
+  if (exceeded.length === 0) return true;
+  await explainMissedLimits(exceeded, measured, measured.replay, rebuild);
+  return false;
 }
 
 /** Runs a test, and prints its cause of failure if it is not valid. */
@@ -122,7 +140,7 @@ async function runOnce(
   flags: string,
   program: string,
   settings: CheckSettings,
-): Promise<TestResult> {
+): Promise<RepeatableResult> {
   const options = withWorstCase(
     parseTestOptions([
       ...flags.split(" "),
@@ -143,7 +161,7 @@ async function runOnce(
     const replay = testCommandFor(withSavedScript(options, result.storePath));
     await printFailedRun(result, replay, settings, [MAY_NOT_REPEAT]);
   }
-  return result;
+  return { ...result, replay: testCommandFor(options) };
 }
 
 /** Saves a run's fault script with its results, so that it can be replayed. */

@@ -34,7 +34,7 @@ import {
   secureFailure,
   stopText,
 } from "../../investigate.ts";
-import { type PoolOpener } from "../../store_failure.ts";
+import { type PoolOpener, replayIntoStore } from "../../store_failure.ts";
 import { row } from "../../terminal/summary.ts";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import { hostFields } from "../simulate/choose_host.ts";
@@ -45,6 +45,7 @@ import {
   printFailedRun,
   SOURCE_CHANGED,
 } from "./failed_run.ts";
+import { explainMissedLimits } from "./missed_limits.ts";
 import { StageProgress } from "./stage_progress.ts";
 import { formatFigures } from "./stage_text.ts";
 
@@ -134,13 +135,28 @@ export async function checkBySimulation(
     openPool,
     settings,
   );
-  const { figures, exceeded } = result;
+  const { figures, exceeded, overLimit } = result;
   if (figures !== undefined) {
     const { length } = result.seeds;
     inform(
       length === 1 ? "The run was valid." : `All ${length} runs were valid.`,
     );
     inform(`\n${formatFigures(stage, figures, exceeded)}`);
+  }
+  if (overLimit !== undefined) {
+    const { signal, rebuild } = settings;
+    // Unlike a failure, this run is not worth waiting for after an interruption.
+    const stored = await replayIntoStore(
+      overLimit,
+      (options) => openPool({ ...options, signal }),
+    )
+      .finally(() => signal.throwIfAborted());
+    await explainMissedLimits(
+      exceeded,
+      stored.result,
+      commandFor(stored.run),
+      rebuild,
+    );
   }
   for (const note of result.notes ?? []) inform(`\nNote: ${note}`);
   return levelOf(result);
