@@ -14,7 +14,11 @@ export {
   describeStrictness,
   FLY_IO_CREDIT,
 } from "../exercises/criterion.ts";
-export { flyIoFlags, withFlyIoLimits } from "../exercises/fly_io.ts";
+export {
+  flyIoFlags,
+  simulatedFlyIoFlags,
+  withFlyIoLimits,
+} from "../exercises/fly_io.ts";
 export { burstFlags, extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
 export { exceededLimits, worstFigures } from "../exercises/stage_figures.ts";
 export {

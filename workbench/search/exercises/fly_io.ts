@@ -35,6 +35,14 @@ export function flyIoFlags(stage: Stage): string | undefined {
   return challenge && runArguments(challenge, "full").join(" ");
 }
 
+/** Returns the flags with which fly.io's test is simulated, if there is one. */
+export function simulatedFlyIoFlags(stage: Stage): string | undefined {
+  const flags = flyIoFlags(stage);
+  if (flags === undefined) return undefined;
+  const isInstant = runWith(flags, "-", "-").latencyMs < MIN_LATENCY;
+  return isInstant ? `${flags} --latency ${MIN_LATENCY}` : flags;
+}
+
 /** Returns a stage whose only limits are fly.io's performance targets. */
 export function withFlyIoLimits(stage: Stage): Stage {
   const limits = targetsOf(stage.id) && stage.benchmark.limits;
@@ -51,17 +59,17 @@ export function flyIoRuns(
   program: string,
   isExecutable = false,
 ): SimulatedRun[] {
-  const flags = flyIoFlags(stage);
+  const flags = simulatedFlyIoFlags(stage);
   if (flags === undefined) {
     throw new RangeError(`fly.io has no test for stage ${stage.id}`);
   }
-  const { rate, timeLimitSeconds, latencyMs } = runWith(flags, program, "-");
+  const { rate, timeLimitSeconds } = runWith(flags, program, "-");
   const limit = isExecutable ? MAX_TRACED_REQUESTS : MAX_REQUESTS;
   const length = rate * timeLimitSeconds > limit ? 1 : RUNS;
-  return Array.from({ length }, (_, index) => ({
-    ...runWith(flags, program, `fly-${index + 1}`),
-    latencyMs: Math.max(latencyMs, MIN_LATENCY),
-  }));
+  return Array.from(
+    { length },
+    (_, index) => runWith(flags, program, `fly-${index + 1}`),
+  );
 }
 
 /**

@@ -1,0 +1,125 @@
+/**
+ * The contents of a sweep's table, which the terminal and the page lay out.
+ *
+ * @module
+ */
+import { type Figure, FIGURES, formatNumber, formatValue } from "./figures.ts";
+import { type Sweep, type SweepRow } from "./results.ts";
+import { MIN_SAMPLE, type Ratio, type Spread } from "./statistics.ts";
+
+/** A value, and the spread or mark that follows it. */
+export type Entry = readonly [value: string, suffix?: string];
+
+export interface Column {
+  readonly heading: string;
+  readonly entries: readonly Entry[];
+}
+
+export const SPREAD_LEGEND =
+  "A figure is the median of the valid runs ± the largest deviation from it. Times are in ms.";
+
+export function spreadEntry(figure: Figure, spread: Spread | undefined): Entry {
+  if (spread === undefined) return ["-"];
+  const { median, min, max } = spread;
+  const deviation = Math.max(max - median, median - min);
+  const text = figure.isShare
+    ? `${Math.ceil(1000 * deviation) / 10}`
+    : formatNumber(deviation, Math.max(median, deviation));
+  // No figure is negative, so such a deviation can only be upward.
+  const sign = deviation > median ? "+" : "±";
+  return [formatValue(figure, median), text === "0" ? "" : sign + text];
+}
+
+function ratioEntry(ratio: Ratio | undefined): Entry {
+  if (ratio === undefined) return ["-"];
+  const { value = Infinity, isNoise } = ratio;
+  const mark = isNoise === undefined ? "?" : isNoise ? "~" : "";
+  return [`${formatNumber(value)}×`, mark];
+}
+
+/** Returns the figures that at least one of the rows has. */
+export const figuresIn = (
+  rows: readonly Pick<SweepRow, "figures">[],
+  withDetails: boolean,
+): Figure[] =>
+  FIGURES.filter(({ key, isDetail }) =>
+    (withDetails || !isDetail) && rows.some(({ figures }) => key in figures)
+  );
+
+/** Returns the columns. A row that has ratios is followed by a line with them. */
+export function tableOf(
+  { axes, programs, rows, seeds, limits }: Sweep,
+  withDetails: boolean,
+): { labels: Column[]; results: Column[] } {
+  const column = (
+    heading: string,
+    entry: (row: SweepRow) => Entry,
+    ratio: (row: SweepRow) => Entry = () => [""],
+  ): Column => ({
+    heading,
+    entries: rows.flatMap((row) =>
+      row.ratios ? [entry(row), ratio(row)] : [entry(row)]
+    ),
+  });
+  const labels = axes.map(({ name }) =>
+    column(name, ({ setting }) => [setting[name] || '""'])
+  );
+  if (programs.length > 1 || axes.length === 0) {
+    labels.push(column("program", (row) => [row.program], () => ["  ratio"]));
+  }
+  const results = [
+    column("valid", ({ verdicts: { valid, invalid, unknown } }) => [
+      `${valid}/${seeds}`,
+      valid === seeds
+        ? ""
+        : invalid > 0
+        ? `(${invalid} invalid)`
+        : `(${unknown} unknown)`,
+    ]),
+  ];
+  if (limits !== undefined) {
+    results.push(
+      column("limits", (row) => [row.meetsLimits ? "met" : "missed"]),
+    );
+  }
+  for (const figure of figuresIn(rows, withDetails)) {
+    const { key, heading } = figure;
+    const entry = ({ figures }: SweepRow): Entry => {
+      const [value, spread] = spreadEntry(figure, figures[key]);
+      const isOver = (figures[key]?.max ?? 0) >= (limits?.[key] ?? Infinity);
+      return [isOver ? `*${value}` : value, spread];
+    };
+    results.push(
+      column(heading, entry, (row) => ratioEntry(row.ratios?.[key])),
+    );
+  }
+  return { labels, results };
+}
+
+/** Explains the marks in a table. */
+export function legendOf({ programs, rows, stage, limits }: Sweep): string[] {
+  const lines = [SPREAD_LEGEND];
+  const ratios = rows.flatMap(({ ratios = {} }) => Object.values(ratios));
+  if (ratios.length > 0) {
+    lines.push(
+      `A ratio compares with ${
+        programs[0]
+      }, and ~ marks a difference within the noise.`,
+    );
+  }
+  if (ratios.some((ratio) => ratio?.isNoise === undefined)) {
+    lines.push(
+      `The noise is unknown (?) unless both programs have ${MIN_SAMPLE} valid runs.`,
+    );
+  }
+  if (limits === undefined) return lines;
+  const bounds = FIGURES.flatMap(({ key, heading }) =>
+    limits[key] === undefined ? [] : `${heading} < ${formatNumber(limits[key])}`
+  );
+  return [
+    ...lines,
+    `Stage ${stage} requires ${
+      bounds.join(", ")
+    } in every run; * marks a miss.`,
+  ];
+}
