@@ -26,6 +26,7 @@ import { LOCK_FLAGS } from "@glomers/bundles/lock";
 const dist = `${root}dist`;
 const pages = [
   "report",
+  "sweep",
   "runs",
   "app",
   "archive",

@@ -24,6 +24,7 @@ import { appendStandardLibrary } from "./standard_library.ts";
 /** The entry point of each bundle. */
 const entries = {
   report: "workbench/viewer/report/report.tsx",
+  sweep: "workbench/viewer/sweep/main.tsx",
   runs: "workbench/lab/page/runs/runs.tsx",
   app: "workbench/lab/page/app.tsx",
   editor: "workbench/lab/page/editor/text_editor.ts",

@@ -5,6 +5,11 @@
  * @module
  */
 export { type Recipe, runDeno } from "../build.ts";
-export { bundle, escapeInlineScript, isBundled } from "../bundle.ts";
+export {
+  bundle,
+  type BundleEntry,
+  escapeInlineScript,
+  isBundled,
+} from "../bundle.ts";
 export { appendLicenses, writeBundle } from "../bundler.ts";
 export { cachedBundle } from "../cache.ts";

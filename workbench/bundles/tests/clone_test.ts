@@ -71,5 +71,5 @@ Deno.test("simulate works from source with an empty package cache", {
   assert.match(text, /^acorn$/m);
   // The sandbox cannot download the compiler when a program needs it.
   assert.match(text, /^typescript$/m);
-  assert.doesNotMatch(text, /^(echarts|playwright-core)$/m);
+  assert.doesNotMatch(text, /^playwright-core$/m);
 });

@@ -1,5 +1,5 @@
 /**
- * The chart that all tabs of a report use. It has a time axis, and draws
+ * The chart that all tabs of a report and the page of a sweep use. It draws
  * series, marks that the caller paints, or both.
  *
  * @module
@@ -50,6 +50,11 @@ interface PlotProps {
    * at integers. A logarithmic axis requires positive values.
    */
   readonly scale: "linear" | "log" | Range;
+  /** The ticks of a horizontal axis that does not show time. */
+  readonly horizontal?: {
+    ticks(width: number): number[];
+    text(position: number): string;
+  };
   /** Formats an axis value, including its unit. */
   text?(value: number): string;
   /** The x values of the columns in ms, in ascending order. */
@@ -70,6 +75,8 @@ interface Range {
   readonly high: number;
   /** Labels for the values 0, 1, 2 and so on, instead of numbers. */
   readonly labels?: readonly string[];
+  /** Whether grid lines may also lie between integers. */
+  readonly isContinuous?: boolean;
 }
 
 type Latest = { readonly current: PlotProps };
@@ -160,7 +167,7 @@ function optionsOf(
   width: number,
   colors: Colors,
 ): uPlot.Options {
-  const { height, scale, columns, paint, text } = latest.current;
+  const { height, scale, columns, paint, text, horizontal } = latest.current;
   const [run, bounds] = [tabOf(latest.current)?.run, boundsOf(latest.current)];
   const labels = typeof scale === "string" ? undefined : scale.labels;
   const [y, grid] = verticalScale(scale);
@@ -189,10 +196,13 @@ function optionsOf(
       ...axis,
       grid: { show: false },
       size: 26,
-      splits: (plot) => ticksOf(plot).times,
+      splits: (plot) =>
+        horizontal?.ticks(plot.width - MARGIN) ?? ticksOf(plot).times,
       values: (plot, times) => {
         const { step } = ticksOf(plot);
-        return times.map((time) => seconds(time, step));
+        return times.map((time) =>
+          horizontal?.text(time) ?? seconds(time, step)
+        );
       },
     }, {
       ...axis,
@@ -234,12 +244,12 @@ function verticalScale(scale: PlotProps["scale"]): [uPlot.Scale, uPlot.Axis] {
       filter: (_, values) => values,
     }];
   }
-  const { low, high, labels } = scale;
+  const { low, high, labels, isContinuous } = scale;
   return [{ range: () => [low, high] }, {
     splits: ({ bbox }) =>
       labels?.map((_, i) => i) ??
         ticks(low, high, bbox.height / devicePixelRatio / GRID_SPACING)
-          .filter(Number.isInteger),
+          .filter((value) => isContinuous || Number.isInteger(value)),
   }];
 }
 

@@ -1,0 +1,143 @@
+/**
+ * The charts of a sweep, and the controls that select a slice of its grid.
+ *
+ * @module
+ */
+import { type JSX } from "preact";
+import { useState } from "preact/hooks";
+import { counted } from "@glomers/common";
+import {
+  type Axis,
+  figuresIn,
+  MESSAGES,
+  type Setting,
+  type Sweep,
+} from "@glomers/search/sweep";
+import { Legend, LineSwatch } from "../plots/legend.tsx";
+import { OneOf } from "../ui/one_of.tsx";
+import { Bars } from "./bars.tsx";
+import { Curves, type Horizontal } from "./curves.tsx";
+import { initialFilter, isNumeric, mainAxis, seriesOf } from "./series.ts";
+
+interface Slice {
+  readonly axis: Axis | undefined;
+  /** The selected values of the other axes. */
+  readonly filter: Partial<Setting>;
+}
+
+const sliceAlong = (sweep: Sweep, axis: Axis | undefined): Slice => ({
+  axis,
+  filter: initialFilter(sweep, axis),
+});
+
+function Controls({ sweep, slice: { axis, filter }, select }: {
+  readonly sweep: Sweep;
+  readonly slice: Slice;
+  readonly select: (slice: Slice) => void;
+}): JSX.Element {
+  const { axes } = sweep;
+  return (
+    <div class="choices">
+      <span>
+        Plot against{" "}
+        <OneOf
+          label="Plot against"
+          all={axes.map(({ name }) => [name, name])}
+          now={axis?.name}
+          choose={(chosen) =>
+            select(sliceAlong(sweep, axes.find(({ name }) => name === chosen)))}
+        />
+      </span>
+      {axes.filter((other) => other !== axis).map(({ name, values }) => (
+        <span key={name}>
+          {name}{" "}
+          <OneOf
+            label={name}
+            all={[undefined, ...values].map((value) => [value, value ?? "all"])}
+            now={filter[name]}
+            choose={(value) =>
+              select({ axis, filter: { ...filter, [name]: value } })}
+          />
+        </span>
+      ))}
+    </div>
+  );
+}
+
+export function Charts({ sweep }: { readonly sweep: Sweep }): JSX.Element {
+  const [slice, select] = useState(() => sliceAlong(sweep, mainAxis(sweep)));
+  const { axis, filter } = slice;
+  const { rows, seeds, limits, stage } = sweep;
+  const series = seriesOf(sweep, axis, filter);
+  const shared = { sweep, series };
+  const figures = figuresIn(rows, true);
+  const setting: Horizontal | undefined = axis && isNumeric(axis)
+    ? { title: axis.name, read: (row) => Number(row.setting[axis.name]) }
+    : undefined;
+  // The stable latency comes first, if the workload has it.
+  const latencies = figures.filter(({ key }) => /_(median|max)_ms$/.test(key))
+    .slice(0, 2).map(({ key, title }): Horizontal => ({
+      title,
+      isScattered: setting === undefined,
+      limit: limits?.[key],
+      read: (row) => row.figures[key]?.median,
+      label: axis && ((row) => row.setting[axis.name]),
+    }));
+  return (
+    <section>
+      <div class="sweep-key">
+        {sweep.axes.length > 1 && (
+          <Controls sweep={sweep} slice={slice} select={select} />
+        )}
+        <Legend>
+          {series.map(({ name, style }) => (
+            <li key={name}>
+              <LineSwatch {...style} /> <b>{name}</b>
+            </li>
+          ))}
+          <li>median and range of {counted(seeds, "seed")}</li>
+          {limits && (
+            <li>
+              <span class="within" /> within the limits of{" "}
+              {stage}; a hollow point misses one
+            </li>
+          )}
+          {rows.some(({ verdicts }) => verdicts.valid < seeds) && (
+            <li>
+              <span class="wrong">◯</span>{" "}
+              has invalid or unknown runs, which are left out
+            </li>
+          )}
+        </Legend>
+      </div>
+      {latencies.length > 0 && (
+        <h2>Messages against latency{axis && `, labeled by ${axis.name}`}</h2>
+      )}
+      <div class="sweep-charts">
+        {latencies.map((latency) => (
+          <Curves
+            key={latency.title}
+            {...shared}
+            figure={MESSAGES}
+            horizontal={latency}
+          />
+        ))}
+      </div>
+      {figures.length > 0 && <h2>Figures by {axis?.name ?? "program"}</h2>}
+      <div class="sweep-charts">
+        {figures.map((figure) =>
+          setting
+            ? (
+              <Curves
+                key={figure.key}
+                {...shared}
+                figure={figure}
+                horizontal={setting}
+              />
+            )
+            : <Bars key={figure.key} {...shared} figure={figure} axis={axis} />
+        )}
+      </div>
+    </section>
+  );
+}

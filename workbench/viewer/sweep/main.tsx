@@ -1,0 +1,104 @@
+/**
+ * The entry point of a sweep's page: its charts, table and problems.
+ *
+ * @module
+ */
+import "@glomers/bundles/older-engines";
+import { type JSX, render } from "preact";
+import { counted } from "@glomers/common";
+import {
+  conclusionsOf,
+  labelOf,
+  legendOf,
+  type Sweep,
+  tableOf,
+} from "@glomers/search/sweep";
+import { Charts } from "./charts.tsx";
+
+interface Props {
+  readonly sweep: Sweep;
+}
+
+function Table({ sweep }: Props): JSX.Element {
+  const { labels, results } = tableOf(sweep, true);
+  const columns = [...labels, ...results];
+  return (
+    <section>
+      <h2>All figures</h2>
+      <div class="wide" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {columns.map(({ heading }, i) => (
+                <th key={i} scope="col">{heading}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {columns[0].entries.map((_, line) => (
+              <tr key={line}>
+                {columns.map(({ entries: { [line]: [value, suffix] } }, i) => (
+                  <td key={i}>
+                    {value} <span class="grey">{suffix}</span>
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <p class="small grey">{legendOf(sweep).join(" ")}</p>
+    </section>
+  );
+}
+
+function Page({ sweep }: Props): JSX.Element {
+  const { stage, workload, command, rows, seeds, interrupted } = sweep;
+  const failed = rows.filter(({ verdicts }) => verdicts.valid < seeds).length;
+  const problems = rows.flatMap((row) =>
+    row.problems.map(({ text, replay }) => (
+      <div key={replay}>
+        <p>
+          <b>{labelOf(row)}.</b> {text}
+        </p>
+        <pre class="grey">{replay}</pre>
+      </div>
+    ))
+  );
+  return (
+    <main class="sweep">
+      <section>
+        <h1>Sweep of {stage ? `stage ${stage}` : workload}</h1>
+        <pre class="grey">{command}</pre>
+        <p>
+          {failed === 0
+            ? "Every run was valid."
+            : (
+              <a class="wrong" href="#problems">
+                Runs were invalid or unknown in {failed} of{" "}
+                {counted(rows.length, "row")}.
+              </a>
+            )}
+          {interrupted && " The sweep was interrupted, so rows are missing."}
+        </p>
+        <p class="conclusions">{conclusionsOf(sweep).join("\n")}</p>
+      </section>
+      <Charts sweep={sweep} />
+      <Table sweep={sweep} />
+      {problems.length > 0 && (
+        <section id="problems">
+          <h2>Problems and their replays</h2>
+          {problems}
+        </section>
+      )}
+    </main>
+  );
+}
+
+// If the data is damaged, parsing fails, and the page's fallback text remains.
+const sweep: Sweep = JSON.parse(
+  document.getElementById("sweep")?.textContent ?? "",
+);
+const page = document.getElementById("page")!;
+page.replaceChildren();
+render(<Page sweep={sweep} />, page);
