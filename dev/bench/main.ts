@@ -80,6 +80,7 @@ const areas: Record<
   porcupine_custom: () => import("./peers/areas/porcupine_custom.ts"),
   porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
   check: () => import("./peers/areas/check.ts"),
+  sweep: () => import("./peers/areas/sweep.ts"),
   csv: () => import("./peers/areas/csv.ts"),
   sql: () => import("./peers/areas/sql.ts"),
   list_append_growth: async () => {

@@ -13,6 +13,7 @@ import {
   parseChallengeRequest as parseChallenges,
   parseFuzzOptions,
   parseSimulateOptions,
+  parseSweepOptions,
   parseTestOptions,
   simulateSyntax,
   testCommand,
@@ -464,6 +465,7 @@ function checkCommand(page: string, line: readonly string[]): void {
     return;
   }
   if (command === "simulate") return void parseSimulateOptions(args);
+  if (command === "sweep") return void parseSweepOptions(args);
   if (command === "fuzz") return void parseFuzzOptions(args);
   // The flags of `check` depend on files that the reader creates.
   if (command === "check") return;

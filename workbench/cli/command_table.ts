@@ -84,6 +84,12 @@ const mainCommands: readonly UserCommand[] = [
     simulates: always,
   },
   {
+    name: "sweep",
+    summary: "Compare what programs cost under several settings",
+    load: () => import("./commands/sweep/sweep.ts"),
+    simulates: always,
+  },
+  {
     name: "check",
     summary: "Check a recorded history",
     load: () => import("./commands/check/check.ts"),

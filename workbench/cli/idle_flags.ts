@@ -9,7 +9,7 @@ import {
   withWorkload,
   workloadOf,
 } from "@glomers/cluster/options";
-import { Arguments, type Command } from "@glomers/flags/command";
+import { Arguments, calledAs, type Command } from "@glomers/flags/command";
 import { jepsenFlagReasons } from "./run_command_flags.ts";
 
 /** The name of a flag, and the reason why it is ignored, if it is. */
@@ -33,7 +33,22 @@ export function ignoredFlagNotes(
       name,
       `it is for ${ownersOf(name)}, not for ${workload.name}`,
     ]);
-  return [...Object.entries(jepsenFlagReasons), ...foreign, ...others]
+  const ignored = [...Object.entries(jepsenFlagReasons), ...foreign, ...others]
     .filter(([name, reason]) => given.has(name) && reason)
     .map(([name, reason]) => `--${name} has no effect: ${reason}.`);
+  return syntax.name === "sweep"
+    ? ignored
+    : [...ignored, ...repeatedProgramNotes(given)];
+}
+
+/** Returns a note if a command that runs one program was given several. */
+export function repeatedProgramNotes(given: Arguments): string[] {
+  return ["bin", "program"]
+    .filter((name) => new Set(given.textsOf(name)).size > 1)
+    .map((name) =>
+      `--${name} was given more than once, so only ${
+        given.textsOf(name).at(-1)
+      } runs. ` +
+      `To compare programs, use ${calledAs("sweep")}.`
+    );
 }

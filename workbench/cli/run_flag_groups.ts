@@ -51,7 +51,7 @@ const COMMAND_FLAGS: Readonly<Record<Heading, readonly string[]>> = {
     "max-steps",
     "warm-up",
   ],
-  "Output": ["verbose", "json", "quiet", "no-report"],
+  "Output": ["verbose", "json", "csv", "quiet", "no-report"],
 };
 
 export const runFlagGroups: Command["flagGroups"] = Object.fromEntries(

@@ -109,6 +109,8 @@ export class Arguments {
   readonly words: readonly string[];
   /** The arguments after a bare `--`. */
   readonly nodeArguments: readonly string[];
+  /** The key and text of every flag, in the order of the command line. */
+  readonly occurrences: (readonly [key: string, text: string])[] = [];
   readonly #given = new Map<string, string[]>();
   /** The name or alias by which each flag was given, for error messages. */
   readonly #typedNames = new Map<string, string>();
@@ -184,20 +186,21 @@ export class Arguments {
       }
       const texts = this.#given.get(key) ?? [];
       this.#given.set(key, [...texts, value ?? ""]);
+      this.occurrences.push([key, value ?? ""]);
       this.#typedNames.set(key, name);
     }
     this.words = words;
   }
 
   has(name: string): boolean {
-    return this.#given.has(name);
+    return this.textsOf(name).length > 0;
   }
 
-  /** Returns a copy in which a flag is given once, with another value. */
-  with(name: string, text: string): Arguments {
+  /** Returns a copy in which a flag is given once for each of the texts. */
+  with(name: string, ...texts: string[]): Arguments {
     const copy = new Arguments(this.args, this.command);
-    for (const [key, texts] of this.#given) copy.#given.set(key, texts);
-    copy.#given.set(name, [text]);
+    for (const [key, given] of this.#given) copy.#given.set(key, given);
+    copy.#given.set(name, texts);
     return copy;
   }
 

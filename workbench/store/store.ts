@@ -50,6 +50,20 @@ const encoder = new TextEncoder();
  */
 const workingDirectory = Deno.cwd();
 
+/** Creates `store/` unless it exists, and returns its absolute path. */
+export function makeStoreFolder(): string {
+  const store = resolve(Deno.cwd(), "store");
+  if (exists(store)) return store;
+  Deno.mkdirSync(store, { recursive: true });
+  // Keep the store out of the user's Git repository.
+  Deno.writeTextFileSync(`${store}/.gitignore`, "*\n");
+  return store;
+}
+
+/** Returns a unique name that sorts by time. */
+export const newEntryName = (): string =>
+  `${new Date().toISOString().replaceAll(":", "")}-${Deno.pid}`;
+
 /** Writes the files in a run's folder. */
 export class Store {
   /** The absolute path, or "" if the folder could not be created. */
@@ -98,13 +112,9 @@ export class Store {
    */
   static make(workload: string): Store {
     const store = resolve(Deno.cwd(), "store");
-    const time = new Date().toISOString().replaceAll(":", "");
-    const path = `${store}/${workload}/${time}-${Deno.pid}`;
+    const path = `${store}/${workload}/${newEntryName()}`;
     try {
-      const isNew = !exists(store);
-      Deno.mkdirSync(store, { recursive: true });
-      // Keep the store out of the user's Git repository.
-      if (isNew) Deno.writeTextFileSync(`${store}/.gitignore`, "*\n");
+      if (!exists(store)) makeStoreFolder();
       else {
         const note = noteOnSize(store, path, targetOf(`${store}/current`));
         if (note !== undefined) warn(note);

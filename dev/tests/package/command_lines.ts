@@ -32,6 +32,7 @@ const TABLE: readonly (readonly [string, number, RegExp])[] = [
   [`glomers test ${ECHO} --bin echo.ts --seed a`, 0, /^next +glomers [^]*/m],
   [`glomers workbench test ${ECHO} --bin echo.ts`, 0, /^Valid.*/m],
   [`maelstrom test ${ECHO} --bin echo.ts –-nemesis partition`, 0, /^Valid.*/m],
+  ["glomers sweep 1 --seeds 1 --csv out.csv", 0, /^charts +store/m],
   [`glomers simulate ${ECHO} --program echo.ts --seed a`, 0, /^operations.*/m],
   [
     `glomers simulate ${ECHO} --program mute.ts --seed a`,

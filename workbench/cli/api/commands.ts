@@ -31,3 +31,6 @@ export { languages } from "../project/languages.ts";
 export { Project } from "../project/project.ts";
 export { summarizeRun } from "../run_summary.ts";
 export { checkShardFlags, shardFlags } from "../shard_flags.ts";
+export { measure as measureSweep } from "../commands/sweep/measure.ts";
+export { parseSweepOptions } from "../commands/sweep/options.ts";
+export { command as sweepCommand } from "../commands/sweep/sweep.ts";

@@ -1,7 +1,7 @@
 /**
- * Runs `check`, `simulate` and `fuzz` from cached bundles. Loading a command's
- * several hundred modules one by one takes longer than checking 100,000
- * operations, or than simulating a short run.
+ * Runs `check`, `simulate`, `fuzz` and `sweep` from cached bundles. Loading a
+ * command's several hundred modules one by one takes longer than checking
+ * 100,000 operations, or than simulating a short run.
  *
  * A bundle is only a cache. It is used only while all its sources are
  * unchanged, and the command runs from source whenever it is unavailable. This
@@ -31,7 +31,7 @@ const FROM_SOURCE = "GLOMERS_NO_BUNDLE";
  * a bundle.
  */
 const EXTENSION =
-  /\0(?:-w|--workload|--nemesis|--latency-dist)[\0=]?[^\0]*[./\\]/;
+  /\0(?:-w|--workload|--nemesis|--latency-dist|(?:--vary=-*)?(?:nemesis|latency-dist)=)[\0=]?[^\0]*[./\\]/;
 
 /**
  * Runs the command and ends the process, if a bundle can run it. Otherwise it
@@ -45,7 +45,7 @@ export async function tryRunBundled(
   if (name === "check") {
     const entry = await importBundle<typeof import("./entry.ts")>(CHECK_BUNDLE);
     await entry?.tryCheck(rest);
-  } else if (name === "simulate" || name === "fuzz") {
+  } else if (["simulate", "fuzz", "sweep"].includes(name)) {
     if (EXTENSION.test(args.join("\0"))) return;
     const entry = await importBundle<typeof import("../main.ts")>(
       SIMULATION_BUNDLE,

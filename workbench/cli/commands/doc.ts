@@ -27,6 +27,7 @@ import { attemptFlags } from "./exercises/attempt.ts";
 import { command as solution } from "./exercises/solution.ts";
 import { command as status } from "./exercises/status.ts";
 import { fuzzFlags } from "./fuzz/options.ts";
+import { sweepFlags } from "./sweep/options.ts";
 import { simulationFlags } from "./simulate/options.ts";
 import { additionalFlags, maelstromFlags } from "./test.ts";
 
@@ -217,6 +218,8 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
       ...testFlags,
       ...simulationFlags,
     }),
+  "flags of sweep": () =>
+    flagsBeyond(sweepFlags, { ...testFlags, ...simulationFlags }),
   "findings": findingTable,
   "anomalies of transactions": anomalyTable,
   ...modelParts,

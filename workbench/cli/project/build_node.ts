@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn, type SpawnOptions, spawnSync } from "node:child_process";
 import { basename, delimiter, dirname, join, relative } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
@@ -13,9 +13,12 @@ import { isFile } from "@glomers/cluster/search-path";
 import { type Toolchain } from "./languages.ts";
 import { type Project } from "./project.ts";
 
+type BuildOptions = SpawnOptions & { readonly signal: AbortSignal };
+
 /**
  * Builds a node. The toolchain prints its errors directly to the terminal.
  *
+ * @param output the stream for the standard output of the build
  * @returns the absolute path of the program, or undefined if the build failed
  * @throws {RunError} if the source file or the toolchain is missing
  */
@@ -23,11 +26,21 @@ export async function buildNode(
   project: Project,
   exercise: string,
   signal: AbortSignal,
+  output: "stdout" | "stderr" = "stdout",
 ): Promise<string | undefined> {
   const { root, language, build } = project;
+  const options: BuildOptions = {
+    cwd: root,
+    signal,
+    stdio: [
+      "ignore",
+      output === "stdout" ? "inherit" : process.stderr.fd,
+      "inherit",
+    ],
+  };
   if (build !== undefined) {
     const args = ["-c", buildScript(build, exercise)];
-    if (!await succeeds("/bin/sh", args, root, signal)) return undefined;
+    if (!await succeeds("/bin/sh", args, options)) return undefined;
   }
   // The project's build command may have created this file.
   const source = project.sourceOf(exercise);
@@ -43,7 +56,7 @@ export async function buildNode(
   const advice = `This project requires ${language.title}. Install it from ` +
     `${homepage} and try again.`;
   const args = buildArguments(exercise);
-  if (!await succeeds(command, args, root, signal, advice)) return undefined;
+  if (!await succeeds(command, args, options, advice)) return undefined;
   skipLauncher(language.toolchain, root);
   return program;
 }
@@ -56,15 +69,11 @@ export async function buildNode(
 async function succeeds(
   command: string,
   args: readonly string[],
-  cwd: string,
-  signal: AbortSignal,
+  options: BuildOptions,
   advice: string = "Install it and try again.",
 ): Promise<boolean> {
-  const child = spawn(command, args, {
-    cwd,
-    stdio: ["ignore", "inherit", "inherit"],
-    signal,
-  });
+  const { signal } = options;
+  const child = spawn(command, args, options);
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once("close", resolve);
     child.once("error", (error) => {

@@ -118,7 +118,7 @@ export const OPTION_TABLE = {
     flag: {
       ...kinds,
       read: (text, name) =>
-        list(text).flatMap((fault) =>
+        list(text === "none" ? "" : text).flatMap((fault) =>
           isModulePath(fault) ? [resolve(fault)] : kinds.read(fault, name, [])
         ),
       write: (names) => names.map(displayPath).join(),

@@ -16,7 +16,13 @@ export {
 } from "../run_folder.ts";
 export { latestRun, LINKS } from "../links.ts";
 export { formatMaelstromEnding } from "../results_edn.ts";
-export { removeRuns, Store, StoredFile } from "../store.ts";
+export {
+  makeStoreFolder,
+  newEntryName,
+  removeRuns,
+  Store,
+  StoredFile,
+} from "../store.ts";
 export {
   describeTruncation,
   type Stored,

@@ -23,6 +23,8 @@ import {
 } from "@glomers/cluster/workloads";
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
 import { startsGlomers } from "../../dispatch/invocation.ts";
+import { warn } from "@glomers/terminal";
+import { repeatedProgramNotes } from "../../idle_flags.ts";
 import { givenFile, givenProgram } from "../../given_file.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { type OutputOptions } from "../../terminal/output.ts";
@@ -95,6 +97,7 @@ export function parseChallengeOptions(args: readonly string[]) {
     ),
     challengeSyntax,
   );
+  for (const note of repeatedProgramNotes(given)) warn(note);
   const { words, nodeArguments } = given;
   return { ...given.values(challengeFlags), names: words, nodeArguments };
 }

@@ -59,6 +59,9 @@ export const SUGGESTED_TRACED_SEEDS = 100;
 /** The default CPU time limit of one run, in seconds. */
 export const SEED_TIMEOUT = 60;
 
+/** The number of operations above which memory matters more than speed. */
+export const LONG_RUN_OPERATIONS = 500_000;
+
 const searchFlags = {
   "seeds": optional(number("count", {
     value: "N",

@@ -47,7 +47,7 @@ export function runOfProgram(given: Arguments): SimulatedRun {
   if (given.has("bin") === given.has("program")) {
     throw new UsageError(
       given.has("bin")
-        ? "--bin and --program cannot be used together; pass only one of them"
+        ? "--bin and --program cannot be used together; pass only one of them, or compare programs with sweep"
         : "--bin or --program is required: the path of the node's executable " +
           "or source code",
     );
@@ -83,13 +83,15 @@ export function requireTracer(executable: string): void {
  * Checks an executable or builds source code.
  *
  * @param given the run as the user's flags describe it
+ * @param runs the runs whose custom modules the workers must be able to read
  * @throws {RunError} if the program cannot be built or started
  */
 export function prepareProgram(
   given: SimulatedRun,
   host: Host,
+  runs: readonly SimulatedRun[] = [given],
 ): PreparedProgram {
-  const { program, workload, nemesis, latencyDist } = given;
+  const { program } = given;
   if (hostFields(given, host).host === "python") checkExecutable(program);
   else if (host === "process") requireTracer(program);
   const choice = explainChoice(given, host);
@@ -102,8 +104,9 @@ export function prepareProgram(
     };
   }
   const built = buildProgram(program);
-  const customModules = [workload, ...nemesis, latencyDist].filter(
-    isModulePath,
+  const customModules = new Set(
+    runs.flatMap((run) => [run.workload, ...run.nemesis, run.latencyDist])
+      .filter(isModulePath),
   );
   return {
     path: built.path,

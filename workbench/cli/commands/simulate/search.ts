@@ -6,17 +6,23 @@
 import { relative } from "node:path";
 import { counted } from "@glomers/common";
 import { type Finding, findingToJson } from "@glomers/checkers/findings";
+import { type RunFigures } from "@glomers/cluster";
 import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
 import { inform } from "@glomers/terminal";
 import { describeSeed, isRepeatable } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
 import { originOf, type Shard, sizeOf, Tally } from "@glomers/search/shards";
+import { spreadsOf } from "@glomers/search/sweep";
 import { type WorkloadAdvice } from "../../missing_workload.ts";
 import { untilInterrupted } from "../../terminal/interruption.ts";
 import { printResult } from "../../terminal/output.ts";
 import { Progress } from "@glomers/terminal/streams";
 import { formatNotes } from "../../terminal/run_text.ts";
+import { formatSpreads } from "../../terminal/sweep_text.ts";
 import { type SimulateOptions } from "./options.ts";
+
+/** The number of seeds with figures. Measuring slows a run by up to a fifth. */
+const MEASURED_SEEDS = 100;
 
 /**
  * Runs seeds until a seed fails. With `--keep-going`, runs all seeds and counts
@@ -66,6 +72,7 @@ export async function search(
     columns: [],
   }, shard);
   const examples: { seed: string; findings: readonly Finding[] }[] = [];
+  const measured: RunFigures[] = [];
   let advice: WorkloadAdvice | undefined;
   let hasPrintedNotes = false;
   let hasPrintedStop = false;
@@ -90,6 +97,9 @@ export async function search(
       const note = `Seed ${job.run.seed}: ${verdict.stopNote}`;
       progress.inform(formatNotes([note]).join("\n"));
       hasPrintedStop = true;
+    }
+    if (verdict.valid === true && verdict.figures) {
+      measured.push(verdict.figures);
     }
     progress.ended(verdict.valid === false);
     const example = await tally.add(job.number, verdict, async () => {
@@ -121,6 +131,15 @@ export async function search(
   // With --quiet, the example failures were not printed during the search, so
   // include them in the result.
   const withheld = options.quiet ? tally.examples : [];
+  // A search that stopped at a failure has no representative figures.
+  const hasFigures = measured.length > 0 && (keepGoing || !tally.hasFailed);
+  const figures = hasFigures ? spreadsOf(measured) : undefined;
+  if (figures) inform(formatSpreads(figures, verbose));
+  if (figures && size > MEASURED_SEEDS) {
+    inform(
+      `Only the first ${MEASURED_SEEDS} seeds are measured, to keep the search fast.`,
+    );
+  }
   printResult(options, {
     title: "simulate",
     summary: {
@@ -129,6 +148,7 @@ export async function search(
       stories: examples.flatMap(({ seed, findings }) =>
         findings.map((finding) => ({ ...findingToJson(finding), seed }))
       ),
+      figures,
       ...advice,
       interrupted: signal.aborted || undefined,
       ...tally.toJSON(),
@@ -147,6 +167,10 @@ function* jobs(
 ): Generator<SeedJob & { readonly number: number }> {
   for (let number = index; number <= seeds; number += count) {
     const seed = `${base.seed}/${number}`;
-    yield { number, run: { ...base, seed, journalHash: undefined } };
+    yield {
+      number,
+      run: { ...base, seed, journalHash: undefined },
+      ...number <= MEASURED_SEEDS * count && { want: "figures" },
+    };
   }
 }

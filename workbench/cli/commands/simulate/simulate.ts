@@ -48,6 +48,7 @@ import { INSPECT_PORT, prepareDebugging } from "./debug.ts";
 import { explainReplay } from "./explain_replay.ts";
 import {
   DEFAULT_SEEDS,
+  LONG_RUN_OPERATIONS,
   parseSimulateOptions,
   type SimulateOptions,
   simulateSyntax,
@@ -70,9 +71,6 @@ export const command: CommandModule = {
     return code;
   },
 };
-
-/** The number of operations above which memory matters more than speed. */
-const LONG_RUN_OPERATIONS = 500_000;
 
 const REPLAY_PROVES_NO_FIX =
   "A replay depends on exact times and message IDs, so an edit can hide a bug " +

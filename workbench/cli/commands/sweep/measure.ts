@@ -1,0 +1,148 @@
+/**
+ * Performs a sweep, for the command and for the maintainers' tools.
+ *
+ * @module
+ */
+import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import { loadCustomModules } from "@glomers/cluster/run";
+import { counted } from "@glomers/common";
+import { quoted } from "@glomers/flags";
+import { calledAs } from "@glomers/flags/command";
+import { type SeedRunner } from "@glomers/search";
+import {
+  runSweep,
+  SeedPool,
+  type SeedPoolOptions,
+  type SweepPlan,
+} from "@glomers/search/pool";
+import { type Sweep } from "@glomers/search/sweep";
+import { inform, warn } from "@glomers/terminal";
+import { Progress } from "@glomers/terminal/streams";
+import {
+  checkFlags,
+  chooseAvailableHost,
+  type Host,
+  hostFields,
+} from "../simulate/choose_host.ts";
+import { LONG_RUN_OPERATIONS } from "../simulate/options.ts";
+import { prepareProgram } from "../simulate/prepare_program.ts";
+import { type SweepOptions } from "./options.ts";
+import { ProgramPools } from "./program_pools.ts";
+import { type NamedProgram, programsOf } from "./programs.ts";
+
+interface HostedProgram extends NamedProgram {
+  readonly host: Host;
+}
+
+export interface Measurement extends Sweep {
+  /** Whether some program could not be loaded under any setting. */
+  readonly hasUnusableProgram: boolean;
+}
+
+/** The options that only some hosts accept. The other programs do without. */
+const HOSTS_WITH: readonly (readonly ["env" | "host", readonly Host[]])[] = [
+  ["env", ["process", "wasi"]],
+  ["host", ["process"]],
+];
+
+/**
+ * Builds the programs, and runs every cell while it shows the progress.
+ *
+ * @throws {UsageError} if a program's host refuses a setting
+ * @throws {RunError} if a program cannot be built, or a custom module loaded
+ */
+export async function measure(
+  options: SweepOptions,
+  signal: AbortSignal,
+  openPool: (options: SeedPoolOptions) => SeedRunner & AsyncDisposable = (
+    options,
+  ) => new SeedPool(options),
+): Promise<Measurement> {
+  const { seeds, jobs = navigator.hardwareConcurrency } = options;
+  const runs = [...options.runs.values()];
+  for (const run of runs) await loadCustomModules(run);
+  const programs: HostedProgram[] = [];
+  for (const program of await programsOf(options, signal)) {
+    const host = await chooseAvailableHost({ ...runs[0], ...program });
+    programs.push({ ...program, host });
+  }
+  const plan = planOf(options, programs);
+  using builds = new DisposableStack();
+  const prepared = new Map(programs.map(({ host, ...given }) => [
+    given.program,
+    builds.use(prepareProgram({ ...runs[0], ...given }, host, runs)),
+  ]));
+  await using pools = new ProgramPools(jobs, (program) =>
+    openPool({
+      ...prepared.get(program)!.poolOptions,
+      size: jobs,
+      timeout: options.seedTimeout,
+      savesMemory: runs.some((run) =>
+        run.rate * run.timeLimitSeconds > LONG_RUN_OPERATIONS
+      ),
+      showLogs: runs.some((run) =>
+        run.logStderr || run.logNetSend || run.logNetRecv
+      ),
+      signal,
+    }));
+  inform(
+    `Sweeping ${new Intl.ListFormat("en").format(plan.programs)}: ` +
+      `${counted(runs.length, "setting")} with ${
+        counted(seeds, "seed")
+      } each, ` +
+      `on ${counted(jobs, "core")}.`,
+  );
+  using progress = new Progress(plan.cells.length * seeds);
+  const sweep = await runSweep(
+    plan,
+    pools,
+    signal,
+    (run) => progress.ended(run?.valid === false),
+  );
+  const hasUnusableProgram = !signal.aborted &&
+    pools.usable.size < programs.length;
+  return { ...sweep, hasUnusableProgram };
+}
+
+function planOf(
+  { args, selection, runs, vary, seeds, changedFlags }: SweepOptions,
+  programs: readonly HostedProgram[],
+): SweepPlan {
+  const notes = new Set<string>();
+  const cells = [...runs].flatMap(([setting, common]) =>
+    programs.map(({ name, program, host }) => {
+      let run: SimulatedRun = { ...common, program, journalHash: undefined };
+      for (const [key, hosts] of HOSTS_WITH) {
+        const isForOthers = !hosts.includes(host) &&
+          programs.some((other) => hosts.includes(other.host));
+        if (!isForOthers || run[key] === undefined) continue;
+        notes.add(
+          `--${key} has no effect on ${name}, which runs inside the simulator.`,
+        );
+        run = { ...run, [key]: undefined };
+      }
+      run = { ...run, ...hostFields(run, host) };
+      checkFlags(run, host);
+      return { program: name, setting, run };
+    })
+  );
+  for (const note of notes) warn(note);
+  const limits = selection?.stage.benchmark.limits;
+  const { workload } = cells[0].run;
+  const latency = workload === "broadcast" ? "stable" : "latency";
+  return {
+    command: `${calledAs("sweep")} ${quoted(args)}`,
+    workload: displayPath(workload),
+    stage: selection?.stage.id,
+    limits: limits && {
+      msgs_per_op: limits.msgsPerOp,
+      [`${latency}_median_ms`]: limits.median,
+      [`${latency}_max_ms`]: limits.max,
+    },
+    programs: programs.map(({ name }) => name),
+    changedFlags,
+    axes: vary,
+    seeds,
+    cells,
+  };
+}

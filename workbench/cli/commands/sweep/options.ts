@@ -1,0 +1,248 @@
+/**
+ * Defines and parses the command line of `sweep`.
+ *
+ * @module
+ */
+import {
+  executable,
+  idleOptionNotes,
+  maelstromRunFlags,
+  nodeFlags,
+  program,
+  rowsWithRole,
+  runOptions,
+  type SimulatedRun,
+  virtualTimeFlags,
+  withWorkload,
+  workbenchRunFlags,
+  workload,
+  workloadIn,
+  workloadOf,
+} from "@glomers/cluster/options";
+import { counted } from "@glomers/common";
+import { number, text, toggle, UsageError, type Values } from "@glomers/flags";
+import { Arguments, type Command } from "@glomers/flags/command";
+import { simulatedFlyIoFlags } from "@glomers/search/exercises";
+import { jobsFlags } from "@glomers/search/pool";
+import { type Axis, type Setting, settingsOf } from "@glomers/search/sweep";
+import { ignoredFlagNotes } from "../../idle_flags.ts";
+import { allWorkloadFlags, jepsenFlags } from "../../run_command_flags.ts";
+import { runFlagGroups } from "../../run_flag_groups.ts";
+import { outputFlags } from "../../terminal/output.ts";
+import {
+  type SelectedStage,
+  stageIds,
+  stageNamed,
+} from "../exercises/select_stage.ts";
+import { simulationFlags } from "../simulate/options.ts";
+import {
+  type VariedFlag,
+  variedFlags,
+  varyFlag,
+  withPlaceholders,
+  withSetting,
+} from "./axes.ts";
+
+const MAX_ROWS = 2000;
+const MAX_RUNS = 100_000;
+
+/** The default of `--seed`. It is fixed, so that two sweeps can be compared. */
+const SEED = "sweep";
+
+/** The flags of a run that leave a stage's conditions unchanged. */
+const NOT_CONDITIONS: readonly string[] = [
+  ...Object.keys({ ...workload, ...executable, ...program }),
+  ...rowsWithRole("program", "output").map(({ name }) => name),
+];
+
+/** The flags that do not describe a run. */
+export const sweepFlags = {
+  "vary": varyFlag,
+  "seeds": number("count", {
+    value: "N",
+    help: "number of runs for each program and setting",
+    default: 5,
+  }),
+  "seed": text({
+    value: "TEXT",
+    help: "prefix of the seeds, which are the same in every row",
+    defaultText: `\`${SEED}\``,
+  }),
+  ...jobsFlags,
+  "seed-timeout": simulationFlags["seed-timeout"],
+  "csv": text({
+    value: "FILE",
+    help: "write one row for each program and setting to this file",
+  }),
+  "json": outputFlags.json,
+  "verbose": toggle("print all figures, and the command that repeats each row"),
+  "no-report": toggle("do not write the page with the charts"),
+};
+
+export const sweepSyntax: Command = {
+  name: "sweep",
+  synopsis:
+    "(STAGE | -w WORKLOAD) [--vary NAME=A,B]... [FLAGS] [-- NODE ARGUMENTS]",
+  examples: [
+    "-w broadcast --bin ./old --bin ./new --vary latency=0,50,100",
+    "3e --vary wait=300,600,1300 -- --max-wait {wait}",
+  ],
+  commonFlags: {
+    "workload": "the workload",
+    "bin": "a node as an executable or a script; may be repeated",
+    "program": "a node as source code; may be repeated",
+    "vary": "values of a flag, or of `{NAME}` after `--` or in `--env`",
+    "seeds": "number of runs for each program and setting",
+    "csv": "also write the table to this file",
+  },
+  flagGroups: runFlagGroups,
+  description:
+    "Simulates programs under several settings, and compares their " +
+    "messages, latency and availability. A stage supplies fly.io's settings, " +
+    "its limits, and your project's program or else our solution.",
+  flags: {
+    workload: { ...workload.workload, defaultText: "the stage's" },
+    ...executable,
+    ...program,
+    ...nodeFlags,
+    ...maelstromRunFlags,
+    ...workbenchRunFlags,
+    ...virtualTimeFlags,
+    ...sweepFlags,
+  },
+  hidden: jepsenFlags,
+  positionalNames: stageIds,
+  takesPositionals: true,
+  takesNodeArguments: true,
+};
+
+export type GivenProgram = Pick<SimulatedRun, "program" | "isExecutable">;
+
+export interface SweepOptions extends Values<typeof sweepFlags> {
+  readonly args: readonly string[];
+  readonly selection?: SelectedStage;
+  /** The programs in the order of the command line. A stage needs none. */
+  readonly programs: readonly GivenProgram[];
+  /** The run of each setting, whose program is still empty. */
+  readonly runs: ReadonlyMap<Setting, SimulatedRun>;
+  readonly changedFlags: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** @throws {UsageError} if any run of the grid would be refused */
+export function parseSweepOptions(args: readonly string[]): SweepOptions {
+  const selection = stageIn(args);
+  const stage = selection?.stage;
+  const preset = stage && (simulatedFlyIoFlags(stage) ?? stage.benchmark.flags);
+  // The user's flags come last, so they override those of the stage.
+  const words = [...preset?.split(" ") ?? [], "--seed", SEED, ...args];
+  const syntax = withWorkload(sweepSyntax, words);
+  const given = new Arguments(words, syntax);
+  if (stage && new Set(given.textsOf("workload")).size > 1) {
+    throw new UsageError(`stage ${stage.id} has its own workload; remove -w`);
+  }
+  const values = given.values(sweepFlags);
+  const programs = given.occurrences
+    .filter(([key]) => key === "bin" || key === "program")
+    .map(([key, program]): GivenProgram => ({
+      program,
+      isExecutable: key === "bin" || undefined,
+    }));
+  if (!stage && (programs.length === 0 || workloadIn(args) === undefined)) {
+    throw new UsageError(
+      "name a stage, such as 3e, or pass -w and at least one --bin or --program",
+    );
+  }
+  checkSize(values.vary, programs.length || 1, values.seeds);
+  const varied = variedFlags(
+    values.vary,
+    given,
+    syntax,
+    workloadOf(words)?.flags,
+  );
+  const runs = new Map(
+    settingsOf(values.vary).map((setting) => {
+      const flags = withSetting(given, varied, setting);
+      const { host } = flags.values(executable);
+      const run = { ...runOptions(flags), host, program: "" };
+      return [setting, withPlaceholders(run, setting)];
+    }),
+  );
+  const typed = new Arguments(args, syntax);
+  const changedFlags = Object.keys(syntax.flags).filter((name) =>
+    !(name in sweepFlags) && !NOT_CONDITIONS.includes(name) &&
+    (typed.has(name) || varied.some(({ key }) => key === name))
+  );
+  const notes = [
+    ...stage ? [`Stage ${stage.id} supplies these defaults: ${preset}`] : [],
+    ...ignoredFlagNotes(sweepSyntax, words, [
+      ["journal-hash", "it applies to the replay of one run"],
+      ["as-maelstrom", "pass it to the replay of a run"],
+    ]),
+    ...notesOnVaried(varied, typed, [...runs.values()]),
+  ];
+  return { ...values, args, selection, programs, runs, changedFlags, notes };
+}
+
+/** Finds the stage before its workload, and thus its flags, are known. */
+function stageIn(args: readonly string[]): SelectedStage | undefined {
+  const hidden = {
+    ...jepsenFlags,
+    ...allWorkloadFlags,
+    ...workloadOf(args)?.flags,
+  };
+  const { words } = new Arguments(args, { ...sweepSyntax, hidden });
+  const stray = words.find((word, index) =>
+    index > 0 || !/^\d[a-z]*$/i.test(word)
+  );
+  if (stray === undefined) return words.map(stageNamed).at(0);
+  throw new UsageError(
+    `unexpected argument "${stray}"; name at most one stage, put --bin or ` +
+      "--program before each program, and write the values of --vary without spaces",
+  );
+}
+
+function checkSize(
+  axes: readonly Axis[],
+  programs: number,
+  seeds: number,
+): void {
+  const rows = axes.reduce(
+    (size, { values }) => size * values.length,
+    programs,
+  );
+  if (rows <= MAX_ROWS && rows * seeds <= MAX_RUNS) return;
+  const size = (count: number, noun: string): string =>
+    counted(count, noun, count.toLocaleString("en"));
+  throw new UsageError(
+    `this sweep has ${size(rows, "row")} and ${size(rows * seeds, "run")}, ` +
+      `but the limits are ${size(MAX_ROWS, "row")} and ${
+        size(MAX_RUNS, "run")
+      }; ` +
+      "use fewer values or seeds",
+  );
+}
+
+/** Notes the flags that do less, or more, than the user may expect. */
+function notesOnVaried(
+  varied: readonly VariedFlag[],
+  typed: Arguments,
+  runs: readonly SimulatedRun[],
+): string[] {
+  const idle = Map.groupBy(runs.flatMap((run) => idleOptionNotes(run)), String);
+  const notes = [...idle].filter(([note, { length }]) =>
+    length === runs.length ||
+    varied.some(({ name }) => note.startsWith(`--${name} `))
+  ).map(([note]) => note);
+  for (const { name, key, flag, isAlsoPlaceholder } of varied) {
+    if (typed.has(key) && flag.writeEach === undefined) {
+      notes.push(`--${name} has no effect: --vary replaces it.`);
+    }
+    if (isAlsoPlaceholder) {
+      notes.push(
+        `--vary ${name} sets both {${name}} and the run's --${name}. To set only the placeholder, rename it.`,
+      );
+    }
+  }
+  return notes;
+}
