@@ -56,7 +56,7 @@ const SCRIPTS = [
   "dev/test_support/runner/slowest.ts",
   "dev/tests/corpus/rewrite.ts",
   "dev/tools/{databases,fuzz,lint_style,oldest_deno,take_pictures}.ts",
-  "dev/tools/compare/{main,check_process}.ts",
+  "dev/tools/compare/{main,solutions,check_process}.ts",
   "dev/tools/evidence/{main,show}.ts",
   "dev/tools/mutation/{main,test_process}.ts",
   "workbench/cli/tests/matrix/command_process.ts",
@@ -70,7 +70,7 @@ const BUNDLED = [
   "workbench/lab/{language,worker}/worker.ts",
   "workbench/lab/page/{app.tsx,runs/runs.tsx,editor/text_editor.ts}",
   "workbench/lab/run/project/archive.ts",
-  "workbench/viewer/report/report.tsx",
+  "workbench/viewer/{report/report,sweep/main}.tsx",
 ];
 
 export default {

@@ -21,7 +21,7 @@ import { jobsFlags } from "@glomers/search/pool";
 import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 import { measuredAt } from "./measured_at.ts";
-import { runTool, Series, sweep } from "./sweep.ts";
+import { runSeries, runTool, Series } from "./series.ts";
 import { writePage } from "./write_page.ts";
 
 const commandFlags = {
@@ -364,7 +364,7 @@ async function limits(
     { series }: MeasuredCell,
     seeds: number,
   ): Promise<boolean> {
-    await sweep([series], pool, { seeds, maxFailures: MAX_FAILURES });
+    await runSeries([series], pool, { seeds, maxFailures: MAX_FAILURES });
     return isClean(series);
   }
 

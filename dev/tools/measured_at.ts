@@ -7,5 +7,11 @@ import manifest from "../../package.json" with { type: "json" };
 
 /** Returns a phrase such as `version 1.0.0`, for the pages in docs/data/. */
 export function measuredAt(): string {
-  return `version ${manifest.version}`;
+  const changelog = Deno.readTextFileSync(
+    new URL("../../CHANGELOG.md", import.meta.url),
+  );
+  const hasChanges = /^## Unreleased\n+###/m.test(changelog);
+  return `version ${manifest.version}${
+    hasChanges ? " with later changes" : ""
+  }`;
 }

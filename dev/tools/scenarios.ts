@@ -4,18 +4,22 @@
  *
  * @module
  */
+import { runCommand } from "@glomers/cli";
 import { number } from "@glomers/flags";
-import { Arguments, type Command } from "@glomers/flags/command";
-import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
-import { Progress } from "@glomers/terminal/streams";
-import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
-import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
-import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
-import { solutions } from "./scenarios/solutions.ts";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { jobsFlags } from "@glomers/search/pool";
-import { type Seeds } from "@glomers/search";
-import { named, programsOf, type Subject } from "./subjects.ts";
-import { runTool } from "./sweep.ts";
+import { type Sweep } from "@glomers/search/sweep";
+import { divert } from "@glomers/terminal";
+import {
+  BASELINE,
+  pageOf,
+  type Scenario,
+  SCENARIOS,
+} from "./scenarios/page.ts";
+import { solutions } from "./scenarios/solutions.ts";
+import { named, type Subject } from "./subjects.ts";
+import { type SweepSettings, sweepWith } from "./sweeps.ts";
+import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import { writePage } from "./write_page.ts";
 
 const commandFlags = {
@@ -43,77 +47,58 @@ export function parseScenariosOptions(args: readonly string[]) {
   return new Arguments(args, syntax).values(commandFlags);
 }
 
-/** The generated page and its charts. */
-interface Scenarios {
-  /** The page, in Markdown. */
-  readonly page: string;
-  /** The SVG charts, by file name. */
-  readonly pictures: Readonly<Record<string, string>>;
-}
+/** The solutions in the charts, which would be unreadable with all of them. */
+const DRAWN = [
+  "broadcast.ts",
+  "counter.ts, g-counter",
+  "kafka.ts",
+  "txn.ts",
+  "lin_kv.ts",
+  "list_append.ts",
+];
 
-/**
- * Runs the solutions under every setting of a grid and renders the results.
- *
- * @param ended called after each run
- */
-async function scenarios(
-  chosen: readonly Subject[],
-  about: MeasurementOptions,
-  pool: Seeds,
-  ended?: (failed: boolean) => void,
-): Promise<Scenarios> {
-  const { grid } = about;
-  const rows = await measure(chosen, about, pool, ended);
-  const drawn = [...rows].map(([{ name }, measured]) =>
-    [name, measured] as const
+/** Sweeps each solution under its own workload, and joins the results. */
+async function sweepAll(
+  subjects: readonly Subject[],
+  scenario: Scenario,
+  settings: SweepSettings,
+): Promise<Sweep> {
+  const sweeps: Sweep[] = [];
+  for (const { flags, nodeArguments = [] } of subjects) {
+    const words = [flags, BASELINE, scenario.flags, "--", ...nodeArguments];
+    sweeps.push(await sweepWith(words.join(" "), settings));
+  }
+  const programs = subjects.map(({ name }) => name);
+  const rows = sweeps.flatMap(({ rows }, i) =>
+    rows.map((row) => ({ ...row, program: programs[i] }))
   );
-  return {
-    page: pageOf(rows, about),
-    pictures: {
-      "latency.svg": drawLatency(drawn, grid),
-      "size.svg": drawSize(drawn, grid),
-      "faults.svg": drawFaults(drawn, grid),
-    },
-  };
+  return { ...sweeps[0], programs, rows };
 }
 
-function write({ page, pictures }: Scenarios): void {
-  const folder = new URL("../../docs/pictures/scenarios/", import.meta.url);
-  Deno.mkdirSync(folder, { recursive: true });
-  for (const [name, svg] of Object.entries(pictures)) {
-    Deno.writeTextFileSync(new URL(name, folder), svg);
+async function main(signal: AbortSignal): Promise<number> {
+  const { only, ...options } = parseScenariosOptions(Deno.args);
+  const chosen = named(only ?? "", solutions);
+  divert("stderr");
+  const sweeps = new Map<Scenario, Sweep>();
+  for (const scenario of SCENARIOS) {
+    sweeps.set(
+      scenario,
+      await sweepAll(chosen, scenario, { ...options, signal }),
+    );
+  }
+  const page = pageOf(sweeps, options);
+  if (only !== undefined) {
+    console.log(page);
+    return 0;
   }
   writePage("scenarios.md", page);
+  console.log("written to docs/data/scenarios.md");
+  const { photographSweep } = await import("./photograph_sweep.ts");
+  for (const [{ name, figures }, sweep] of sweeps) {
+    const rows = sweep.rows.filter(({ program }) => DRAWN.includes(program));
+    await photographSweep({ ...sweep, rows }, figures, `scenarios/${name}`);
+  }
+  return 0;
 }
 
-if (import.meta.main) {
-  await runTool(syntax, () => {
-    const { only, seeds, seed: base, jobs } = parseScenariosOptions(Deno.args);
-    const chosen = named(only ?? "", solutions);
-    return {
-      size: jobs,
-      programs: programsOf(chosen),
-      timeout: 300,
-      async run(pool) {
-        const about = { grid: fullGrid, seeds, base };
-        const runs = chosen.length * settingsOf(fullGrid).length * seeds;
-        const progress = new Progress(runs);
-        const result = await scenarios(
-          chosen,
-          about,
-          pool,
-          (failed) => progress.ended(failed),
-        );
-        progress.stop();
-        if (only !== undefined) console.log(result.page);
-        else {
-          write(result);
-          console.log(
-            "written to docs/data/scenarios.md and docs/pictures/scenarios/",
-          );
-        }
-        return 0;
-      },
-    };
-  });
-}
+if (import.meta.main) await runCommand(syntax.name, () => usage(syntax), main);

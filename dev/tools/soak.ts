@@ -18,7 +18,7 @@ import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { named } from "./subjects.ts";
 import { argumentsOf, type Claims, type SoakRow, targets } from "./targets.ts";
 import { inform } from "@glomers/terminal";
-import { runTool } from "./sweep.ts";
+import { runTool } from "./series.ts";
 
 const commandFlags = {
   ...shardFlags,

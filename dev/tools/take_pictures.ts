@@ -19,6 +19,8 @@ import {
 } from "@glomers/test-support/browser";
 import { listAppend } from "@glomers/solutions";
 import { forgetful } from "@glomers/test-support/nodes";
+import { photographSweep } from "./photograph_sweep.ts";
+import { sweepWith } from "./sweeps.ts";
 
 interface Picture {
   readonly program: Program;
@@ -130,3 +132,13 @@ await captureLab();
 await captureExercise();
 await captureAnomalies();
 await browser.close();
+
+const [, readmeSweep] = /^\.\/run\.sh sweep (.*)/m.exec(
+  await Deno.readTextFile(new URL("../../README.md", import.meta.url)),
+)!;
+const { signal } = new AbortController();
+await photographSweep(
+  await sweepWith(readmeSweep, { signal }),
+  ["msgs_per_op", "stable_median_ms"],
+  "sweep",
+);

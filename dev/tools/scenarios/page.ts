@@ -1,171 +1,134 @@
 /**
- * Renders docs/data/scenarios.md.
+ * Defines the scenarios, and renders docs/data/scenarios.md.
  *
  * @module
  */
-import { markdown } from "@glomers/terminal";
 import {
-  baseline,
-  type Figures,
-  type Grid,
-  type Measured,
-  MIN_ANSWERED,
-  ms,
-  NEMESIS_INTERVAL,
-  RATE,
-  TIME_LIMIT,
-} from "./grid.ts";
-import { type TimeQuantiles } from "@glomers/cluster";
-import { type Subject } from "../subjects.ts";
+  FIGURES,
+  formatValue,
+  labelOf,
+  type Sweep,
+  type SweepRow,
+} from "@glomers/search/sweep";
+import { markdown } from "@glomers/terminal";
 import { measuredAt } from "../measured_at.ts";
+import { type SweepSettings } from "../sweeps.ts";
 
-/** The parameters of a measurement, which the page cites. */
-export interface MeasurementOptions {
-  readonly grid: Grid;
-  readonly seeds: number;
-  readonly base: string;
+/** A section of the page, with one sweep of every solution. */
+export interface Scenario {
+  /** The name of the picture. */
+  readonly name: string;
+  readonly title: string;
+  /** The flags of `sweep`. The first axis becomes the table's columns. */
+  readonly flags: string;
+  /** The keys of the figures in the picture and the table. */
+  readonly figures: readonly string[];
+  readonly caption: string;
 }
 
-type Rows = ReadonlyMap<Subject, Measured>;
+export const BASELINE: string = "--node-count 5 --concurrency 2n --rate 50 " +
+  "--time-limit 20 --latency 100 --nemesis-interval 4 --seed-timeout 300";
 
-const formatNumber = (value: number, digits = 0) =>
-  value.toLocaleString("en", {
-    maximumFractionDigits: digits,
-    minimumFractionDigits: digits,
-  });
+export const SCENARIOS: readonly Scenario[] = [{
+  name: "latency",
+  title: "Latency",
+  flags:
+    "--vary latency=1,10,30,100,300,1000 --vary latency-dist=constant,exponential",
+  figures: ["latency_median_ms", "latency_p99_ms", "answered"],
+  caption:
+    "the median and 99th percentile of the requests' latency in ms, and the share of requests that were answered",
+}, {
+  name: "size",
+  title: "Size",
+  flags:
+    "--vary node-count=1,3,5,10,25,50 --vary nemesis=none,partition+one-way+pause+kill",
+  figures: ["msgs_per_op", "bytes_per_op"],
+  caption: "the messages and bytes per operation",
+}, {
+  name: "faults",
+  title: "Faults",
+  flags:
+    "--vary nemesis=none,partition,one-way,pause,kill,partition+one-way+pause+kill --vary p-loss=0,0.1",
+  figures: ["answered", "longest_outage_ms"],
+  caption:
+    "the share of requests that were answered, and the longest outage of a running node in ms",
+}];
 
-const percent = (share: number) =>
-  `${formatNumber(Math.floor(1000 * share) / 10, 1)}%`;
-
-const code = (name: string) => `\`${name}\``;
-
-/** Formats the number of invalid runs, such as `3 of 6`, if there are any. */
-const verdict = ({ broken, seeds }: Figures) =>
-  broken > 0 ? ` **✗ ${broken} of ${seeds}**` : "";
-
-/**
- * Renders a table with a row per solution and latency distribution. If a
- * solution's results are identical for all distributions, they are merged into
- * one row.
- */
-function bySpread(
-  rows: Rows,
-  { latencies, spreads }: Grid,
-  cell: (figures: Figures | undefined) => string,
+function formatCell(
+  { figures, verdicts: { invalid, unknown } }: SweepRow,
+  keys: readonly string[],
 ): string {
-  return markdown(
-    ["solution", "distribution", ...latencies.map(ms)],
-    [...rows].flatMap(([{ name }, measured]) => {
-      const lines = spreads.map((spread) =>
-        latencies.map((latency) => cell(measured.get({ latency, spread })))
-      );
-      const isOne = new Set(lines.map((cells) => cells.join())).size === 1;
-      return (isOne ? lines.slice(0, 1) : lines).map((cells, i) => [
-        code(name),
-        isOne ? "any" : spreads[i],
-        ...cells,
-      ]);
-    }),
+  const medians = FIGURES.flatMap((figure) => {
+    const spread = keys.includes(figure.key) && figures[figure.key];
+    return spread ? formatValue(figure, spread.median) : [];
+  }).join(" / ");
+  return [medians, invalid && `**✗ ${invalid}**`, unknown && `**? ${unknown}**`]
+    .filter(Boolean).join(" ");
+}
+
+function section(
+  [{ name, title, flags, figures, caption }, { axes: [across, down], rows }]: [
+    Scenario,
+    Sweep,
+  ],
+): string {
+  const lines = Map.groupBy(
+    rows,
+    (row) => `${row.program} ${row.setting[down.name]}`,
   );
-}
-
-const span = (times: TimeQuantiles | undefined) =>
-  times === undefined
-    ? "-"
-    : `${formatNumber(times.median)} / ${formatNumber(times.p99)}`;
-
-function latencyTable(rows: Rows, grid: Grid): string {
-  const cell = (figures: Figures | undefined) =>
-    figures === undefined ? "-" : span(figures.latency) +
-      (figures.answered < MIN_ANSWERED
-        ? `, ${percent(figures.answered)}`
-        : "") +
-      verdict(figures);
-  return bySpread(rows, grid, cell);
-}
-
-function sizeTable(rows: Rows, { sizes, faultSizes }: Grid): string {
-  const cell = (figures: Figures | undefined) =>
-    figures === undefined
-      ? "-"
-      : `${formatNumber(figures.messages, 1)}${verdict(figures)}`;
-  return markdown(
-    ["solution", "faults", ...sizes.map((size) => `${size}`)],
-    [...rows].flatMap(([{ name }, measured]) => [
-      [
-        code(name),
-        "none",
-        ...sizes.map((nodes) => cell(measured.get({ nodes }))),
-      ],
-      ...(faultSizes.length === 0 ? [] : [[
-        code(name),
-        "all",
-        ...sizes.map((nodes) => cell(measured.get({ nodes, fault: "all" }))),
-      ]]),
+  const table = markdown(
+    ["solution", down.name, ...across.values],
+    [...lines.values()].map((line) => [
+      `\`${line[0].program}\``,
+      line[0].setting[down.name],
+      ...line.map((row) => formatCell(row, figures)),
     ]),
   );
+  return `## ${title}
+
+![Charts of ${caption}](../pictures/scenarios/${name}.png)
+
+This sweep adds \`${flags}\`. For each \`${across.name}\`, the table shows ${caption}.
+
+${table}`;
 }
 
-function availabilityTable(rows: Rows, { faults }: Grid): string {
-  const cell = (figures: Figures | undefined) =>
-    figures === undefined
-      ? "-"
-      : figures.ok === 1
-      ? "total"
-      : `${Math.floor(100 * figures.ok) / 100}`;
-  return markdown(
-    ["solution", ...faults],
-    [...rows].map(([{ name }, measured]) => [
-      code(name),
-      ...faults.map((fault) => cell(measured.get({ fault }))),
-    ]),
-  );
-}
-
-/**
- * Lists, for each solution that had invalid runs, a command that reproduces one
- * of those runs.
- */
-function examples(rows: Rows): string {
-  const lines = [...rows].flatMap(([{ name }, measured]) => {
-    const broken = measured.all().find(([, figures]) =>
-      figures.example !== undefined
+/** Lists a command for the first invalid or unknown run of each solution. */
+function examples(sweeps: readonly Sweep[]): string {
+  const lines = new Map<string, string>();
+  for (const row of sweeps.flatMap(({ rows }) => rows)) {
+    const run = row.runs.find(({ valid }) => valid !== true);
+    if (run === undefined) continue;
+    const replay = run.replay.replace(/^.*? simulate /, "./run.sh simulate ");
+    lines.getOrInsert(
+      row.program,
+      `# ${labelOf(row)}: ${run.finding}\n${replay}`,
     );
-    if (broken === undefined) return [];
-    const [{ latency, nodes, fault }, { kinds, example }] = broken;
-    return [
-      `# ${name}, ${fault}, ${ms(latency)}, ${nodes} nodes: ${
-        kinds.join(", ")
-      }\n${example}`,
-    ];
-  });
-  return lines.join("\n") || "# none";
+  }
+  return [...lines.values()].join("\n") || "# none";
 }
 
 /** Renders the page, which links to charts in `docs/pictures/scenarios/`. */
-export function pageOf(rows: Rows, about: MeasurementOptions): string {
-  const { grid, seeds, base } = about;
+export function pageOf(
+  sweeps: ReadonlyMap<Scenario, Sweep>,
+  { seeds, seed }: Pick<SweepSettings, "seeds" | "seed">,
+): string {
   return `# Scenarios
 
 This page shows the latency, message cost and availability of the solutions on
 different networks, at different cluster sizes and under different faults.
 
 It was generated by \`./run.sh scenarios\` at ${measuredAt()}, with ${seeds} seeds per
-setting and the seed prefix \`${base}\`. Each simulated run has ${TIME_LIMIT} seconds
-of load at ${RATE} operations per second, with two clients per node. Unless stated
-otherwise, there are ${baseline.nodes} nodes, a constant latency of ${
-    ms(baseline.latency)
-  }
-and no faults. "Loss" drops 10% of the messages between servers. Partitions,
-\`one-way\` partitions, pauses and kills start or end about every ${NEMESIS_INTERVAL}
-seconds, and "all" combines all of these faults.
+setting and the seed prefix \`${seed}\`. Each solution gets three [sweeps](../sweeps.md)
+with \`${BASELINE}\`.
 
 Network latency applies between servers, including services. A client's request
 reaches its node immediately but may [wait in the queue](../flags.md#the-network)
 behind a message that is still in flight, as in Maelstrom.
 
-A mark such as **✗ 1 of ${seeds}** gives the number of invalid runs. It includes
-failures that the [guarantees](../solutions.md#guarantees) allow.
+A figure is the median of the valid runs. A mark such as **✗ 2** gives the number
+of invalid runs, and **? 2** that of unknown ones. Solutions that keep their values only in
+memory get \`--allow-loss-on-kill\`, as their [guarantees](../solutions.md#guarantees) allow.
 
 ## What affects cost
 
@@ -187,42 +150,14 @@ failures that the [guarantees](../solutions.md#guarantees) allow.
   leader, which it must do at startup and after a leader fails. Each outage
   lasts one to two times \`--election-timeout\`, plus about six hops.
 
-## Latency
-
-![Operation latency of each solution as a function of network latency](../pictures/scenarios/latency.svg)
-
-The table shows the median and 99th percentile of operation latency in ms. If fewer
-than 99% of the operations were answered, the cell also shows the percentage that were answered.
-
-${latencyTable(rows, grid)}
-
-## Size
-
-![Messages per operation of each solution as a function of cluster size](../pictures/scenarios/size.svg)
-
-The table shows messages per operation by number of nodes.
-
-${sizeTable(rows, grid)}
-
-## Faults
-
-![Percentage of operations that each solution answers under each fault](../pictures/scenarios/faults.svg)
-
-The table shows the highest \`--availability\` threshold that every run met at a latency of
-${
-    ms(baseline.latency)
-  }. As in Maelstrom, only operations that end with \`ok\` count. No
-solution can reach \`total\` in \`kafka\`, whose clients crash on purpose, or in
-\`lin-kv\`, where many compare-and-set operations are expected to fail.
-
-${availabilityTable(rows, grid)}
+${[...sweeps].map(section).join("\n\n")}
 
 ## Example failures
 
-For each solution that had an invalid run, one command reproduces such a run.
+For each solution that had an invalid or unknown run, one command reproduces such a run.
 
 \`\`\`sh
-${examples(rows)}
+${examples([...sweeps.values()])}
 \`\`\`
 `;
 }

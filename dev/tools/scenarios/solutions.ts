@@ -25,7 +25,8 @@ const withArguments = (
   nodeArguments,
 });
 
-const broadcast = solution("broadcast", "broadcast.ts");
+const IN_MEMORY = "--allow-loss-on-kill";
+const broadcast = solution("broadcast", "broadcast.ts", IN_MEMORY);
 const linKv = solution("lin-kv", "beyond/lin_kv.ts", "--disk");
 const CONVERGENCE = "--check-convergence";
 
@@ -35,7 +36,7 @@ export const solutions: readonly Subject[] = [
   broadcast,
   withArguments(broadcast, "--max-wait", "0"),
   withArguments(broadcast, "--max-wait", "1000"),
-  withArguments(broadcast, "--durable"),
+  withArguments(solution("broadcast", "broadcast.ts"), "--durable"),
   ...["g-counter", "pn-counter"].map((workload) => ({
     ...solution(workload, "counter.ts", CONVERGENCE),
     name: `counter.ts, ${workload}`,
@@ -47,7 +48,7 @@ export const solutions: readonly Subject[] = [
     `${CONVERGENCE} --consistency-models ` +
       "causal-cerone,strong-session-read-committed",
   ),
-  solution("g-set", "beyond/g_set.ts"),
+  solution("g-set", "beyond/g_set.ts", IN_MEMORY),
   linKv,
   withArguments(linKv, "--election-timeout", "4000"),
   solution("txn-list-append", "beyond/list_append.ts", CONVERGENCE),

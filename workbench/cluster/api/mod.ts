@@ -53,5 +53,4 @@ export {
   type BasicFigures,
   basicFigures,
   type RunFigures,
-  type TimeQuantiles,
 } from "../run/figures/run_figures.ts";

@@ -51,7 +51,7 @@ export interface RunFigures extends BasicFigures {
   readonly longestOutage?: Outage;
 }
 
-export interface TimeQuantiles {
+interface TimeQuantiles {
   readonly median: number;
   readonly p99: number;
   readonly max: number;

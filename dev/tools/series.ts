@@ -1,6 +1,6 @@
 /**
- * The driver of the tools that simulate the solutions under many settings:
- * `soak`, `limits`, `ladder` and `scenarios`.
+ * The driver of the tools that search the solutions for failures under many
+ * settings: `soak`, `limits` and `ladder`.
  *
  * @module
  */
@@ -25,8 +25,8 @@ export class Series {
   }
 }
 
-interface SweepOptions {
-  /** The number of seeds per series, including those of earlier sweeps. */
+interface SeriesOptions {
+  /** The number of seeds per series, including those of earlier calls. */
   readonly seeds: number;
   /** The number of failures after which a series starts no more runs. */
   readonly maxFailures?: number;
@@ -35,10 +35,10 @@ interface SweepOptions {
 }
 
 /** Runs the remaining seeds of each series, and adds the results to it. */
-export async function sweep(
+export async function runSeries(
   all: readonly Series[],
   pool: Seeds,
-  { seeds, maxFailures = Infinity, ended }: SweepOptions,
+  { seeds, maxFailures = Infinity, ended }: SeriesOptions,
 ): Promise<void> {
   // Jobs are sent to the workers, so they must not refer to their series.
   function* jobs(): Generator<SeedJob & { readonly index: number }> {
@@ -58,7 +58,7 @@ export async function sweep(
 
 /** A tool's workers, and a function that uses them and returns the exit code. */
 interface Plan extends SeedPoolOptions {
-  run(pool: SeedPool): Promise<number>;
+  run(pool: SeedPool, signal: AbortSignal): Promise<number>;
 }
 
 /** Runs a tool as the main program, and stops its workers afterward. */
@@ -69,6 +69,6 @@ export async function runTool(
   await runCommand(syntax.name, () => usage(syntax), async (signal) => {
     const { run, ...options } = plan();
     await using pool = new SeedPool({ ...options, signal });
-    return await run(pool);
+    return await run(pool, signal);
   });
 }
