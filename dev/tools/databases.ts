@@ -193,7 +193,13 @@ const checks: Record<string, () => void | Promise<void>> = {
     assert.equal((await etcd("range", everything)).count, "1");
   },
   async "etcd is valid with paused members"() {
-    await testUntil([...ETCD, ...PAUSES, "--", "linearizable"], isValid);
+    await testUntil([...ETCD, ...PAUSES, "--", "linearizable"], (verdict) => {
+      // The node in front of a paused member is running, so it has an outage.
+      const notes = verdict.notes.filter((note) =>
+        !note.startsWith("The longest outage")
+      );
+      return isValid({ ...verdict, notes });
+    });
   },
   async "etcd's serializable reads are stale"() {
     await testUntil(
