@@ -31,6 +31,7 @@ export class ProgramPools implements AsyncDisposable {
     }));
     entry.jobs++;
     try {
+      await this.#closeIdlePools();
       const verdict = await entry.pool.run(job);
       this.usable.add(program);
       return verdict;
@@ -39,10 +40,14 @@ export class ProgramPools implements AsyncDisposable {
       throw error;
     } finally {
       entry.jobs--;
-      if (entry.jobs === 0 && this.#pools.size > MAX_POOLS) {
-        this.#pools.delete(program);
-        await entry.pool[Symbol.asyncDispose]();
-      }
+    }
+  }
+
+  async #closeIdlePools(): Promise<void> {
+    for (const [program, { pool, jobs }] of this.#pools) {
+      if (jobs > 0 || this.#pools.size <= MAX_POOLS) continue;
+      this.#pools.delete(program);
+      await pool[Symbol.asyncDispose]();
     }
   }
 
