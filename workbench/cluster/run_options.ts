@@ -72,3 +72,7 @@ export function nodeEnvironment(
     return [entry.slice(0, separator), entry.slice(separator + 1)];
   }));
 }
+
+/** Checks whether a run prints its nodes' logs or its messages. */
+export const printsLogs = (run: RunOptions): boolean =>
+  run.logStderr || run.logNetSend || run.logNetRecv;

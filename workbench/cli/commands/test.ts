@@ -10,6 +10,7 @@ import {
   idleOptionNotes,
   maelstromRunFlags,
   nodeFlags,
+  printsLogs,
   type RunOptions,
   runOptions,
   simulateCommandFor,
@@ -182,8 +183,8 @@ export async function runWithProgress(
   signal: AbortSignal,
 ): Promise<TestResult> {
   let history: History | undefined;
-  const { timeLimitSeconds, logStderr, logNetSend, logNetRecv } = options;
-  const isLogging = logStderr || logNetSend || logNetRecv;
+  const { timeLimitSeconds } = options;
+  const isLogging = printsLogs(options);
   const stop = isLogging
     ? undefined
     : showProgress(timeLimitSeconds, () => history);

@@ -52,6 +52,7 @@ export { OPTION_TABLE } from "../options/table.ts";
 export {
   DATA_FOLDER,
   minNodeCount,
+  printsLogs,
   type RunOptions,
   type SimulatedRun,
 } from "../run_options.ts";

@@ -6,6 +6,7 @@
  * @module
  */
 import { linesOf, parseJson } from "@glomers/common";
+import { printsLogs } from "@glomers/cluster/options";
 import { logLimitAt } from "@glomers/cluster/simulation";
 import {
   findInterpreter,
@@ -30,7 +31,7 @@ import { type WorkerSetup } from "./worker_setup.ts";
  * to stderr and cannot be counted separately.
  */
 function consoleLimitOf({ run }: SeedJob): number {
-  const isShared = run.logStderr || run.logNetSend || run.logNetRecv;
+  const isShared = printsLogs(run);
   return isShared ? Infinity : logLimitAt(run.timeLimitSeconds * 1000);
 }
 

@@ -9,6 +9,7 @@ import {
   displayPath,
   idleOptionNotes,
   OPTION_ROWS,
+  printsLogs,
   type SimulatedRun,
 } from "@glomers/cluster/options";
 import { isCompiled } from "@glomers/cluster/system";
@@ -90,7 +91,7 @@ async function fuzzCommand(
         ...program.poolOptions,
         size: given.jobs,
         timeout: given.seedTimeout,
-        showLogs: base.logStderr || base.logNetSend || base.logNetRecv,
+        showLogs: printsLogs(base),
         signal,
         ...overrides,
       }),

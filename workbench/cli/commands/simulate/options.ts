@@ -60,7 +60,10 @@ export const SUGGESTED_TRACED_SEEDS = 100;
 export const SEED_TIMEOUT = 60;
 
 /** The number of operations above which memory matters more than speed. */
-export const LONG_RUN_OPERATIONS = 500_000;
+const LONG_RUN_OPERATIONS = 500_000;
+
+export const isLongRun = ({ rate, timeLimitSeconds }: SimulatedRun): boolean =>
+  rate * timeLimitSeconds > LONG_RUN_OPERATIONS;
 
 const searchFlags = {
   "seeds": optional(number("count", {

@@ -10,6 +10,7 @@ import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   commandFor,
   idleOptionNotes,
+  printsLogs,
   simulateCommandFor,
   type SimulatedRun,
 } from "@glomers/cluster/options";
@@ -48,7 +49,7 @@ import { INSPECT_PORT, prepareDebugging } from "./debug.ts";
 import { explainReplay } from "./explain_replay.ts";
 import {
   DEFAULT_SEEDS,
-  LONG_RUN_OPERATIONS,
+  isLongRun,
   parseSimulateOptions,
   type SimulateOptions,
   simulateSyntax,
@@ -160,10 +161,9 @@ async function runSeeds(
     size: isReplay ? 1 : jobs,
     timeout: options.seedTimeout,
     inspect: debugging?.address,
-    savesMemory: options.rate * options.timeLimitSeconds > LONG_RUN_OPERATIONS,
+    savesMemory: isLongRun(options),
     // A replay is for debugging, so it shows what the program logs.
-    showLogs: isReplay || options.logStderr || options.logNetSend ||
-      options.logNetRecv,
+    showLogs: isReplay || printsLogs(options),
     signal,
   };
   await using pool = openPool(settings);

@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  displayPath,
+  printsLogs,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { loadCustomModules } from "@glomers/cluster/run";
 import { counted } from "@glomers/common";
 import { quoted } from "@glomers/flags";
@@ -24,7 +28,7 @@ import {
   type Host,
   hostFields,
 } from "../simulate/choose_host.ts";
-import { LONG_RUN_OPERATIONS } from "../simulate/options.ts";
+import { isLongRun } from "../simulate/options.ts";
 import { prepareProgram } from "../simulate/prepare_program.ts";
 import { type SweepOptions } from "./options.ts";
 import { ProgramPools } from "./program_pools.ts";
@@ -77,12 +81,8 @@ export async function measure(
       ...prepared.get(program)!.poolOptions,
       size: jobs,
       timeout: options.seedTimeout,
-      savesMemory: runs.some((run) =>
-        run.rate * run.timeLimitSeconds > LONG_RUN_OPERATIONS
-      ),
-      showLogs: runs.some((run) =>
-        run.logStderr || run.logNetSend || run.logNetRecv
-      ),
+      savesMemory: runs.some(isLongRun),
+      showLogs: runs.some(printsLogs),
       signal,
     }));
   inform(
