@@ -7,11 +7,14 @@
 
 import { START_DATE } from "../../clock/start_date.ts";
 import { SharedPage } from "./linux/shared_page.ts";
-import { CLOCK_PAGE, READ_COST } from "./linux/vdso.ts";
+import { WORD } from "./linux/machine_code.ts";
 
 export const MICROSECOND = 1e3;
 export const MILLISECOND = 1e6;
 export const SECOND = 1e9;
+
+/** The time that a reading takes, in ns, so that a loop that waits for a clock ends. */
+const READ_COST = 200;
 
 export const CLOCK = { REALTIME: 0, MONOTONIC: 1 } as const;
 
@@ -40,8 +43,7 @@ export function split(time: number): [seconds: number, nanoseconds: number] {
 export class VirtualClock {
   /** The page that holds the time, which programs read and advance directly. */
   readonly page: SharedPage = new SharedPage();
-  /** The current error of the wall clock, from `--clock-skew`. */
-  skew = 0;
+  #skew = 0;
 
   /**
    * @param offset a constant error of all clocks. Programs seed random number
@@ -49,33 +51,42 @@ export class VirtualClock {
    */
   constructor(private readonly offset: number) {
     this.page.block.setWord(
-      CLOCK_PAGE.OFFSET,
+      WORD.OFFSET,
       UPTIME_SECONDS * SECOND + offset,
     );
     this.setReadCost(READ_COST);
+    this.setSkew(0);
+  }
+
+  /** Sets the current error of the wall clock, from `--clock-skew`. */
+  setSkew(skew: number): void {
+    this.#skew = skew;
+    const [seconds, nanoseconds] = split(this.#errorOf(CLOCK.REALTIME));
+    this.page.block.setWord(WORD.WALL_SECONDS, EPOCH_SECONDS + seconds);
+    this.page.block.setWord(WORD.WALL_NANOSECONDS, nanoseconds);
   }
 
   /** Sets the time by which each reading advances the clock. */
   setReadCost(cost: number): void {
-    this.page.block.setWord(CLOCK_PAGE.COST, cost);
+    this.page.block.setWord(WORD.COST, cost);
   }
 
   /** The true time. Within a step, it may run slightly ahead of the cluster. */
   get now(): number {
-    return this.page.block.word(CLOCK_PAGE.NOW);
+    return this.page.block.word(WORD.NOW);
   }
 
   /** Moves the clock forward to a time, unless it has passed that time. */
   advanceTo(time: number): void {
     const { block } = this.page;
-    block.setWord(CLOCK_PAGE.NOW, Math.max(this.now, time));
-    block.setWord(CLOCK_PAGE.READS, 0);
+    block.setWord(WORD.NOW, Math.max(this.now, time));
+    block.setWord(WORD.READS, 0);
   }
 
   /** Reads a clock, which advances the time slightly. */
   read(clock: number): [seconds: number, nanoseconds: number] {
     const { block } = this.page;
-    block.setWord(CLOCK_PAGE.NOW, this.now + block.word(CLOCK_PAGE.COST));
+    block.setWord(WORD.NOW, this.now + block.word(WORD.COST));
     const [seconds, nanoseconds] = split(this.now + this.#errorOf(clock));
     return [originOf(clock) + seconds, nanoseconds];
   }
@@ -87,7 +98,7 @@ export class VirtualClock {
   }
 
   #errorOf(clock: number): number {
-    return isWallClock(clock) ? this.offset + this.skew : this.offset;
+    return isWallClock(clock) ? this.offset + this.#skew : this.offset;
   }
 }
 

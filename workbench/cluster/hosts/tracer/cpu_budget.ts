@@ -28,13 +28,14 @@ export class CpuBudget {
   }
 
   /**
-   * Records that a process has made a system call.
+   * Records that a process has made some system calls.
    *
    * @throws {TracerLimit} if the step has used up its CPU time
    */
-  charge(process: Process): void {
-    this.#calls++;
-    if (this.#calls % CALLS_PER_MEASUREMENT !== 0) return;
+  charge(process: Process, calls: number): void {
+    this.#calls += calls;
+    if (this.#calls < CALLS_PER_MEASUREMENT) return;
+    this.#calls = 0;
     const reading = cpuSecondsOf(process.pid);
     this.#seconds += reading - (this.#readings.get(process) ?? reading);
     this.#readings.set(process, reading);

@@ -5,6 +5,7 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
+import { CallBuffer } from "./call_buffer.ts";
 import { handlers, handlersWithDisk } from "./calls/table.ts";
 import {
   MICROSECOND,
@@ -88,6 +89,7 @@ export class Machine implements System {
   exitStatus: number | undefined;
 
   readonly #stalls: Stalls;
+  readonly #buffer: CallBuffer;
   readonly #cpuBudget = new CpuBudget();
   #signals = 0;
   #inputs = 0;
@@ -115,7 +117,11 @@ export class Machine implements System {
     this.disk = options.disk;
     this.rejections = options.rejections;
     this.polling = new Polling(this, options.provenLoops);
-    this.#stalls = new Stalls(options.random);
+    this.#stalls = new Stalls(options.random, () => this.#random("stalls"));
+    this.#buffer = new CallBuffer(this.clock.page.block, (stream, bytes) => {
+      this.polling.noteTransfer();
+      if (!this.#isHalted && bytes.length > 0) this.output(stream, bytes);
+    });
     this.tree = new ProcessTree({
       nextVirtualPid: options.nextVirtualPid,
       execed: (thread) => this.#execed(thread),
@@ -138,13 +144,16 @@ export class Machine implements System {
     if (!thread.is64Bit) throw new TracerLimit("it is a 32-bit program");
     this.ioEvents++; // An exec closes descriptors.
     this.timers.removeAfterExec(thread.process);
+    thread.process.spareCode = undefined;
     editAuxiliaryVector(
       thread.memory,
       thread.stackPointer,
       (size) => this.randomBytes(size),
       (vdso) => {
         const page = this.clock.page.mapInto(thread, thread.memory);
-        return page !== undefined && rewriteVdso(thread.memory, vdso, page);
+        if (page === undefined) return false;
+        thread.process.spareCode = rewriteVdso(thread.memory, vdso, page);
+        return thread.process.spareCode !== undefined;
       },
     );
   }
@@ -176,8 +185,6 @@ export class Machine implements System {
       .fork(`${this.#stepName}/${name}`);
   }
 
-  readonly #stallRandom = (): Random => this.#random("stalls");
-
   /**
    * Advances the clock, delivers input, and runs the node until all of its
    * threads wait.
@@ -196,6 +203,7 @@ export class Machine implements System {
     }
     this.#stepName = `${this.#inputs}/${time}`;
     this.#stepStreams = {};
+    this.#stalls.beginStep();
     this.#calls = 0;
     this.#cpuBudget.reset();
     let nearTimers = input === undefined ? 0 : NEAR_TIMERS_PER_INPUT;
@@ -262,11 +270,16 @@ export class Machine implements System {
   #runSlice(thread: Thread): void {
     for (let calls = 0; calls < CALLS_PER_SLICE; calls++) {
       if (!this.#completeCall(thread) || this.#isHalted) return;
-      this.tree.run(thread);
-      if (thread.hasEnded || thread.wait !== undefined) return;
+      const buffered = this.#runToStop(thread, CALLS_PER_SLICE - calls - 1);
+      calls += buffered;
+      this.#calls += buffered;
+      thread.calls += buffered;
+      if (thread.hasEnded || thread.wait !== undefined || this.#isHalted) {
+        return;
+      }
       this.#calls++;
       thread.calls++;
-      this.#cpuBudget.charge(thread.process);
+      this.#cpuBudget.charge(thread.process, buffered + 1);
       const { now } = this.clock;
       if (
         this.#calls > MAX_CALLS_PER_STEP ||
@@ -274,9 +287,37 @@ export class Machine implements System {
       ) {
         throw busyLoop("it keeps reading a clock or making system calls");
       }
-      const stall = this.#stalls.draw(thread, now, this.#stallRandom);
+      const stall = this.#stalls.draw(thread, now);
       if (stall > 0) return void (thread.wait = { until: now + stall });
     }
+  }
+
+  /**
+   * Runs a thread to its next stop, and returns the number of calls that it has
+   * made without stopping. None of them would have stalled or ended its slice.
+   */
+  #runToStop(thread: Thread, restOfSlice: number): number {
+    const stalls = this.#stalls;
+    const buffer = this.#buffer;
+    // A single thread can begin to stall without a stop, by creating another.
+    const mayBuffer = thread.process.threads.length > 1 &&
+      this.rejections.pending === undefined;
+    const mayStall = mayBuffer && this.clock.now >= stalls.quietUntil;
+    if (mayStall) {
+      const calls = Math.min(restOfSlice, stalls.callsLeft);
+      buffer.open(thread, calls, Number.MAX_SAFE_INTEGER);
+    } else {buffer.open(
+        thread,
+        mayBuffer ? restOfSlice : 0,
+        Math.ceil(stalls.quietUntil),
+      );}
+    try {
+      this.tree.run(thread);
+    } finally {
+      buffer.flush();
+    }
+    if (mayStall) stalls.count(buffer.calls);
+    return buffer.calls;
   }
 
   /** Tries to complete a thread's call. Returns whether the thread can run. */

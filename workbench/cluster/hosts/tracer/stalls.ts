@@ -24,19 +24,44 @@ export class Stalls {
    * The time before which no stall begins, so that stalls cannot overload a
    * node.
    */
-  #quietUntil = 0;
+  quietUntil = 0;
+  /** The number of this step's calls before the next stall, once it is drawn. */
+  #callsLeft: number | undefined;
 
-  constructor(random: Random) {
+  /** @param stepRandom returns the stream of the current step */
+  constructor(random: Random, private readonly stepRandom: () => Random) {
     this.#probability = random.pick(PROBABILITIES);
   }
 
+  beginStep(): void {
+    this.#callsLeft = undefined;
+  }
+
+  /** The number of calls after `quietUntil` that precede the next stall. */
+  get callsLeft(): number {
+    if (this.#callsLeft === undefined) {
+      const random = this.stepRandom();
+      this.#callsLeft = 0;
+      while (!random.chance(this.#probability)) this.#callsLeft++;
+    }
+    return this.#callsLeft;
+  }
+
+  /** Records that some of those calls have been made. */
+  count(calls: number): void {
+    this.#callsLeft = this.callsLeft - calls;
+  }
+
   /** Returns how long a thread stalls before its current call, in ns. */
-  draw(thread: Thread, now: number, random: () => Random): number {
-    const mayStall = now >= this.#quietUntil &&
+  draw(thread: Thread, now: number): number {
+    const mayStall = now >= this.quietUntil &&
       thread.process.threads.length > 1 && isApplicationCall(thread);
-    if (!mayStall || !random().chance(this.#probability)) return 0;
-    const duration = SHORTEST * (LONGEST / SHORTEST) ** random().float();
-    this.#quietUntil = now + duration / MAX_SHARE;
+    if (!mayStall) return 0;
+    this.count(1);
+    if (this.callsLeft >= 0) return 0;
+    this.#callsLeft = undefined;
+    const duration = this.stepRandom().logUniform(SHORTEST, LONGEST);
+    this.quietUntil = now + duration / MAX_SHARE;
     return Math.round(duration);
   }
 }

@@ -160,7 +160,7 @@ export class TracedNode implements NodeHost, Disposable {
     if (machine === undefined) return;
     const now = this.scheduler.now();
     const skew = (this.#skewedClock?.at(now) ?? now) - now;
-    this.#clock.skew = Math.round(skew * MILLISECOND);
+    this.#clock.setSkew(Math.round(skew * MILLISECOND));
     const wakeAt = machine.step(
       Math.round(now * MILLISECOND),
       input === "" ? undefined : input,

@@ -8,7 +8,7 @@ import { type Memory } from "./memory.ts";
 import { SYS } from "./syscalls.ts";
 import { type Tracee } from "./tracee.ts";
 
-const PAGE_SIZE = 4096;
+export const PAGE_SIZE = 4096;
 const PROT_READ_WRITE = 3;
 const MAP_SHARED = 1;
 const MFD_CLOEXEC = 1;

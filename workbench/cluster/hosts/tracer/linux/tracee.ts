@@ -65,6 +65,11 @@ export class Tracee {
     return this.#registers.word(REG.ORIG_RAX);
   }
 
+  /** The address of the instruction that made the current call. */
+  get callAddress(): number {
+    return this.#registers.word(REG.RIP) - SYSCALL_INSTRUCTION.length;
+  }
+
   get stackPointer(): number {
     return this.#registers.word(REG.RSP);
   }
@@ -211,9 +216,8 @@ export class Tracee {
    * Makes the thread repeat its syscall instruction, so that it traps again.
    */
   #reenter(): void {
-    const address = this.#registers.word(REG.RIP) - SYSCALL_INSTRUCTION.length;
     modified.bytes.set(this.#registers.bytes);
-    modified.setWord(REG.RIP, address);
+    modified.setWord(REG.RIP, this.callAddress);
     modified.setWord(REG.RAX, this.call);
     this.#request(PTRACE.SETREGS, modified.pointer);
     while (eventOf(this.#advance(PTRACE.CONT)) !== EVENT.SECCOMP) {
