@@ -16,7 +16,8 @@ import {
 import process from "node:process";
 import ts from "typescript";
 import { RunError } from "@glomers/common";
-import { appendLicenses, bundle, writeBundle } from "@glomers/bundles";
+import { appendLicenses, bundle } from "@glomers/bundles";
+import { writeBundle } from "./write_bundle.ts";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { bundleCheckers } from "./bundle_checkers.ts";
 import { declareTypes } from "./declare_types.ts";

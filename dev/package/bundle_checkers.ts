@@ -5,7 +5,7 @@
  * @module
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { writeBundle } from "@glomers/bundles";
+import { writeBundle } from "./write_bundle.ts";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 

@@ -6,7 +6,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { bundle, type BundleEntry, isBundled } from "./bundle.ts";
-import { INSTALLATION } from "./installation.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "./lock.ts";
 
 /** Returns the same code as {@linkcode bundle}, without blocking for a build. */

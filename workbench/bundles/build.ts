@@ -1,19 +1,37 @@
 /**
- * Runs Deno's bundler, and records which files it read and wrote.
+ * Runs a bundler, and records which files it read and wrote.
  *
  * @module
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type BundleKey, type Manifest, stampOf } from "./manifest.ts";
 
+/** The output of `deno info --json` for one entry point. */
+export interface DenoGraph {
+  readonly modules: readonly {
+    readonly specifier: string;
+    readonly npmPackage?: string;
+    readonly dependencies?: readonly {
+      readonly specifier: string;
+      readonly code?: { readonly specifier?: string };
+    }[];
+  }[];
+  /** The packages of the lock file, by name and version. */
+  readonly npmPackages: Readonly<
+    Record<string, {
+      readonly name: string;
+      readonly localPath: string;
+      readonly dependencies: readonly string[];
+    }>
+  >;
+}
+
 /** The instructions for building a bundle. */
 export interface Recipe extends BundleKey {
-  /** Further entry points, whose files belong to the same bundle. */
-  readonly otherEntries?: readonly string[];
   /** The project's folder, with a trailing slash. */
   readonly root: string;
   /**
@@ -28,7 +46,7 @@ export interface Recipe extends BundleKey {
   /** Returns the flags that control how imports are resolved. */
   configure(folder: string): readonly string[];
   /** Writes the bundle into a folder, and returns the path of its main file. */
-  write(folder: string, flags: readonly string[]): string;
+  write(folder: string, graph: DenoGraph): string;
 }
 
 /**
@@ -48,19 +66,18 @@ const UNSETTLED = "recently edited";
  * later attempt may succeed and costs little, so no manifest records this.
  */
 export function build(recipe: Recipe, folder: string): Manifest {
-  const { root, entry, otherEntries = [], settings } = recipe;
+  const { root, entry, settings } = recipe;
   const time = Date.now();
   const files = [entry, ...settings];
   let outcome: Pick<Manifest, "script" | "failure" | "outputs">;
   const flags = recipe.configure(folder);
   try {
-    const isGenerated = (file: string) => dirname(file) === resolve(folder);
-    for (const module of [entry, ...otherEntries]) {
-      // A source map would omit modules that only re-export, so use the graph.
-      const graph = runDeno(["info", "--json", ...flags, module], recipe);
-      files.push(...modulesIn(graph).filter((file) => !isGenerated(file)));
-    }
-    const script = recipe.write(folder, flags);
+    // A source map would omit modules that only re-export, so use the graph.
+    const graph: DenoGraph = JSON.parse(
+      runDeno(["info", "--json", ...flags, entry], recipe),
+    );
+    files.push(...modulesIn(graph));
+    const script = recipe.write(folder, graph);
     outcome = { script, outputs: flushFiles(folder) };
   } catch (error) {
     outcome = { failure: messageOf(error), outputs: {} };
@@ -102,9 +119,8 @@ export function runDeno(
   throw new Error(stderr || `Deno ended with ${signal ?? status}`);
 }
 
-/** Returns the local files in the output of `deno info --json`. */
-function modulesIn(graph: string): string[] {
-  const { modules }: { modules: { specifier: string }[] } = JSON.parse(graph);
+/** Returns the local files of a graph. */
+function modulesIn({ modules }: DenoGraph): string[] {
   return modules.map(({ specifier }) => specifier)
     .filter((specifier) => specifier.startsWith("file:"))
     .map((specifier) => fileURLToPath(specifier));

@@ -15,9 +15,10 @@ import {
   type Manifest,
   type Stamps,
 } from "./manifest.ts";
-import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/common";
-import { writeBundle } from "./bundler.ts";
+import { runEsbuild } from "./esbuild.ts";
+import { appendLicenses } from "./licenses.ts";
 import { LOCK_FLAGS } from "./lock.ts";
 import { appendStandardLibrary } from "./standard_library.ts";
 
@@ -43,14 +44,26 @@ function recipeOf(name: BundleEntry): Recipe {
     root: INSTALLATION,
     settings: [
       "deno.lock",
-      "workbench/bundles/bundler.ts",
+      "workbench/bundles/bundle.ts",
+      "workbench/bundles/esbuild.ts",
+      "workbench/bundles/licenses.ts",
       "workbench/bundles/standard_library.ts",
     ]
       .map((path) => INSTALLATION + path),
     configure: () => [...LOCK_FLAGS],
-    write(folder, flags) {
+    write(folder, graph) {
       const script = `${folder}/${name}.js`;
-      const packages = writeBundle(entry, script, flags);
+      runEsbuild(graph, folder, [{
+        entryPoints: { [name]: entry },
+        platform: "browser",
+        // The language service requires these only under Node.js.
+        external: ["fs", "path"],
+        jsx: "automatic",
+        jsxImportSource: "preact",
+        minify: true,
+        sourcemap: "external",
+      }]);
+      const packages = appendLicenses(script);
       if (name === "language") appendStandardLibrary(script, packages);
       return script;
     },
@@ -102,7 +115,8 @@ function bundleInMemory(entry: BundleEntry): string {
 
 function makeTemporaryFolder(): string {
   try {
-    return Deno.makeTempDirSync({ prefix: "glomers-" });
+    // The paths in a source map are relative to the real folder.
+    return Deno.realPathSync(Deno.makeTempDirSync({ prefix: "glomers-" }));
   } catch (error) {
     throw new RunError(
       "Cannot bundle the page's code without a writable folder. Set " +
@@ -116,7 +130,7 @@ function codeOf({ script, failure = "" }: Manifest): string {
   if (script !== undefined) return readFileSync(script, "utf8");
   const [reason] = failure.split("Stack backtrace:");
   throw new RunError(
-    "Cannot bundle the page's code. On first use, Deno downloads its " +
+    "Cannot bundle the page's code. On first use, Deno downloads the " +
       "bundler and the page's libraries from npm. Once you are online, run " +
       "`glomers report` with the run's folder to write the report. " +
       `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,

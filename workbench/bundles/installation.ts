@@ -1,6 +1,7 @@
 /**
  * Locates this installation of glomers, which is either a clone of the
- * repository or the npm package.
+ * repository or the npm package. The bundles of the commands replace this module
+ * by its name, so it must never be imported by its path.
  *
  * @module
  */

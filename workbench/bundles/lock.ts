@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { INSTALLATION } from "./installation.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
 
 /** The flags for a Deno process that loads the tools from a clone. */
 export const LOCK_FLAGS: readonly string[] = [

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { exercises } from "@glomers/exercises";
 import { type TemplateId } from "@glomers/exercises/service-calls";
-import { INSTALLATION } from "./installation.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
 
 /** The text of each file, keyed by the file's relative path. */
 type Files = Map<string, string>;

@@ -11,5 +11,6 @@ export {
   escapeInlineScript,
   isBundled,
 } from "../bundle.ts";
-export { appendLicenses, writeBundle } from "../bundler.ts";
+export { appendLicenses } from "../licenses.ts";
+export { runEsbuild } from "../esbuild.ts";
 export { cachedBundle } from "../cache.ts";

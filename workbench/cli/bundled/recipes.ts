@@ -5,17 +5,16 @@
  */
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Recipe, runDeno } from "@glomers/bundles";
+import type { BuildOptions } from "esbuild";
+import { cachedBundle, type Recipe, runEsbuild } from "@glomers/bundles";
+import { bundleInBackground } from "@glomers/bundles/background";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { type BundleKey } from "@glomers/bundles/manifest";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { type BundleKey, type Manifest } from "@glomers/bundles/manifest";
 import { CHECK_BUNDLE, SIMULATION_BUNDLE } from "./key.ts";
 
 /** The time limit of each step, including the bundler's download, in ms. */
-const TIMEOUT = 30_000;
-
-const INSTALLATION_MODULE = "@glomers/bundles/installation";
-const CONFIG = `${INSTALLATION}deno.json`;
-const LOCK = `${INSTALLATION}deno.lock`;
+const TIMEOUT = 120_000;
 
 /**
  * A replacement of `installation.ts`. The bundle may be outside the clone, so
@@ -26,96 +25,80 @@ const FIXED_INSTALLATION = `export const INSTALLATION = ${
 };
   export const IS_PACKAGE = false;`;
 
+/** Lets the CommonJS packages in a bundle load built-in modules. */
+const DEFINE_REQUIRE =
+  `import { createRequire as createBundleRequire } from "node:module";
+  const require = createBundleRequire(import.meta.url);`;
+
 /** @param timeout the time limit of each step, in ms */
 export const checkRecipe = (timeout: number = TIMEOUT): Recipe =>
   recipeOf(CHECK_BUNDLE, timeout, {
-    // For Deno, the bundler would add an import of `node:module`.
-    flags: ["--platform=browser", "--external=node:*", "--minify"],
+    platform: "browser",
+    external: ["node:*"],
+    minify: true,
   });
 
 /** @param timeout the time limit of each step, in ms */
 export const simulationRecipe = (timeout: number = TIMEOUT): Recipe =>
   recipeOf(SIMULATION_BUNDLE, timeout, {
+    platform: "node",
     // A node's stack traces include the library's frames, so they need a map.
-    flags: [
-      "--platform=deno",
-      "--sourcemap=linked",
-      // The TypeScript compiler names this package but does not need it.
-      "--external=source-map-support",
-    ],
-    otherEntries: [`${import.meta.dirname}/simulation/seed_worker.ts`],
-  });
+    sourcemap: "linked",
+    banner: { js: DEFINE_REQUIRE },
+    // The compiler is larger than all other code together, and is rarely needed.
+    external: ["typescript"],
+  }, [`${import.meta.dirname}/simulation/seed_worker.ts`]);
 
-/** The differences between the bundles. */
-interface Variant extends Pick<Recipe, "otherEntries"> {
-  /** The flags of the bundler. */
-  readonly flags: readonly string[];
+/** Builds the bundle of a command, like {@linkcode cachedBundle}. */
+export async function buildCommandBundle(
+  key: BundleKey,
+  folders: readonly string[],
+): Promise<Manifest | undefined> {
+  if (key === CHECK_BUNDLE) return cachedBundle(checkRecipe(), folders);
+  // Most runs end with a report, and another core is idle now. A failure is
+  // reported when the report's code is needed, because it is then built again.
+  let report: Promise<unknown> | undefined;
+  const recipe = simulationRecipe();
+  const configure: Recipe["configure"] = (folder) => {
+    report ??= Promise.allSettled([bundleInBackground("report")]);
+    return recipe.configure(folder);
+  };
+  const manifest = cachedBundle({ ...recipe, configure }, folders);
+  await report;
+  return manifest;
 }
 
 function recipeOf(
   key: BundleKey,
   timeout: number,
-  { flags, otherEntries = [] }: Variant,
+  options: BuildOptions,
+  otherEntries: readonly string[] = [],
 ): Recipe {
   return {
     ...key,
-    otherEntries,
     root: INSTALLATION,
-    settings: [LOCK, fileURLToPath(import.meta.url)],
+    settings: [
+      `${INSTALLATION}deno.lock`,
+      `${INSTALLATION}workbench/bundles/esbuild.ts`,
+      fileURLToPath(import.meta.url),
+    ],
     isOptional: true,
     timeout,
-    configure,
-    write(folder, resolution) {
+    configure(folder) {
+      Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
+      return LOCK_FLAGS;
+    },
+    write(folder, graph) {
       // The entry points must share no file. V8 caches a file's code for one
       // set of its flags, so the worker and the command would evict each other.
-      for (const entry of [key.entry, ...otherEntries]) {
-        runDeno([
-          "bundle",
-          ...resolution,
-          ...flags,
-          "--code-splitting",
-          `--outdir=${folder}`,
-          entry,
-        ], { root: INSTALLATION, timeout });
-      }
+      const builds = [key.entry, ...otherEntries].map((entry) => ({
+        ...options,
+        entryPoints: [entry],
+        splitting: true,
+        alias: { "@glomers/bundles/installation": "./installation.js" },
+      }));
+      runEsbuild(graph, folder, builds, timeout);
       return `${folder}/${basename(key.entry, ".ts")}.js`;
     },
   };
-}
-
-function configure(folder: string): string[] {
-  Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
-  const imports = {
-    ...npmImports(),
-    // Other packages import the module by name, and its own package by path.
-    [INSTALLATION_MODULE]: "./installation.js",
-    [import.meta.resolve(INSTALLATION_MODULE)]: "./installation.js",
-  };
-  const importMap = `${folder}/import_map.json`;
-  Deno.writeTextFileSync(importMap, JSON.stringify({ imports }));
-  // The bundler may add to the lock file, so it gets a writable copy.
-  Deno.writeFileSync(`${folder}/packages.lock`, Deno.readFileSync(LOCK));
-  return [
-    `--config=${CONFIG}`,
-    `--import-map=${importMap}`,
-    `--lock=${folder}/packages.lock`,
-  ];
-}
-
-/**
- * Returns the project's npm packages, with an entry for the files inside each.
- * Deno adds those entries to a configuration file, but not to an import map.
- */
-function npmImports(): Record<string, string> {
-  const { imports }: { imports: Record<string, string> } = JSON.parse(
-    Deno.readTextFileSync(CONFIG),
-  );
-  return Object.fromEntries(
-    Object.entries(imports)
-      .filter(([, target]) => /^npm:[^/]/.test(target))
-      .flatMap(([name, target]) => [
-        [name, target],
-        [`${name}/`, `${target.replace(":", ":/")}/`],
-      ]),
-  );
 }

@@ -1,5 +1,5 @@
 /**
- * Runs `check`, `simulate`, `fuzz` and `sweep` from cached bundles. Loading a
+ * Runs `check` and the commands that simulate from cached bundles. Loading a
  * command's several hundred modules one by one takes longer than checking
  * 100,000 operations, or than simulating a short run.
  *
@@ -45,13 +45,29 @@ export async function tryRunBundled(
   if (name === "check") {
     const entry = await importBundle<typeof import("./entry.ts")>(CHECK_BUNDLE);
     await entry?.tryCheck(rest);
-  } else if (["simulate", "fuzz", "sweep"].includes(name)) {
+  } else if (await simulates(name, args)) {
     if (EXTENSION.test(args.join("\0"))) return;
     const entry = await importBundle<typeof import("../main.ts")>(
       SIMULATION_BUNDLE,
     );
     await entry?.main(args);
   }
+}
+
+async function simulates(
+  name: string | undefined,
+  args: readonly string[],
+): Promise<boolean> {
+  if (name === undefined) return false;
+  if (["simulate", "fuzz", "sweep", "watch"].includes(name)) return true;
+  if (name === "status") return args.includes("--check");
+  if (!/^\d/.test(name)) return false;
+  const { isStageCommand } = await loadOrExit<
+    typeof import("../project/find_project.ts")
+  >(
+    import.meta.resolve("../project/find_project.ts"),
+  );
+  return isStageCommand(args);
 }
 
 /**
@@ -90,13 +106,7 @@ async function build(
   const recipes = await loadOrExit<typeof import("./recipes.ts")>(
     import.meta.resolve("./recipes.ts"),
   );
-  const { cachedBundle } = await loadOrExit<typeof import("@glomers/bundles")>(
-    import.meta.resolve("@glomers/bundles"),
-  );
-  const recipe = key === CHECK_BUNDLE
-    ? recipes.checkRecipe()
-    : recipes.simulationRecipe();
-  const manifest = cachedBundle(recipe, folders);
+  const manifest = await recipes.buildCommandBundle(key, folders);
   // Only the speed is affected, so output that programs read stays the same.
   if (manifest?.failure !== undefined && Deno.stderr.isTerminal()) {
     console.error(

@@ -111,7 +111,7 @@ async function modulesOf(
 }
 
 /**
- * Locates the TypeScript compiler, which a worker that is not bundled reads on
+ * Locates the TypeScript compiler, which a worker in a clone reads on
  * demand.
  */
 export async function compilerFolders(config: string): Promise<string[]> {

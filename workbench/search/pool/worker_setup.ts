@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { INSTALLATION } from "@glomers/bundles/installation";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/common";
 import {
   compilerFolders,
@@ -32,9 +32,11 @@ export async function prepareWorker(
     ? ownWorker()
     : join(project, "workbench/search/seed_worker.ts");
   const config = join(project ?? INSTALLATION, "deno.json");
-  const [compiler = [], { files, aliases, copies }] = await Promise.all([
-    cachePackages(module)?.then(() => compilerFolders(config)),
+  const needsCompiler = !IS_PACKAGE && !tracesExecutables;
+  const [compiler, { files, aliases, copies }] = await Promise.all([
+    needsCompiler ? compilerFolders(config) : [],
     findDependencies(programs, config),
+    cachePackages(module),
   ]);
   const flags = [
     ...configFlags(config),

@@ -3,4 +3,7 @@
  *
  * @module
  */
+// The worker is built from the same graph of modules.
+import type {} from "./seed_worker.ts";
+
 export { main } from "../../main.ts";

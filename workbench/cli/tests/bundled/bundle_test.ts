@@ -50,7 +50,9 @@ Deno.test("the bundle of check behaves like the sources", {
 
   await test.step("no module depends on its own location", () => {
     const located = Object.keys(inputs)
-      .filter((file) => !file.endsWith("bundled/recipes.ts"))
+      .filter((file) =>
+        !/(bundled\/recipes|bundles\/installation)\.ts$/.test(file)
+      )
       .filter((file) =>
         /import\.meta\.(url|dirname|filename|resolve)/
           .test(Deno.readTextFileSync(file))

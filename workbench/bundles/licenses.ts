@@ -1,40 +1,13 @@
 /**
- * Runs Deno's bundler and appends the licenses of the bundled packages to its
- * output, because the licenses must accompany any copy of the bundle.
+ * Appends the licenses of the bundled packages to a bundle, because they must
+ * accompany any copy of it.
  *
  * @module
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { runDeno } from "./build.ts";
-import { INSTALLATION } from "./installation.ts";
-import { LOCK_FLAGS } from "./lock.ts";
 
 // cspell:ignore licen
-
-/**
- * Bundles a module into a single script for browsers.
- *
- * @param flags additional flags for the bundler
- * @returns the folders of the bundled packages
- * @throws {Error} with the bundler's error output, if it fails
- */
-export function writeBundle(
-  entry: string,
-  output: string,
-  flags: readonly string[] = LOCK_FLAGS,
-): string[] {
-  runDeno([
-    "bundle",
-    ...flags,
-    "--platform=browser",
-    "--minify",
-    "--sourcemap=external",
-    `--output=${output}`,
-    entry,
-  ], { root: INSTALLATION });
-  return appendLicenses(output);
-}
 
 /**
  * Appends the licenses of the packages that a bundle's source map lists, and
