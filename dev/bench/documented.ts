@@ -414,10 +414,31 @@ export const documented: readonly Section[] = [
     method: "Five nodes of a small program run 30 simulated seconds of " +
       "broadcast. That time is divided by the time that the simulation " +
       "takes, including the start of the nodes, so higher is better. The " +
-      "fastest of three runs counts.",
+      "fastest of three runs counts. This load is light; the next section " +
+      "has ordinary nodes at fly.io's rates.",
     selections: ["Python", "Node.js", "Go", "Rust", "Java"].map((runtime) =>
       named("tracer", `broadcast, five nodes in ${runtime}`)
     ),
+  },
+  {
+    title: "Checks of Go answers",
+    method: "Ordinary answers with Maelstrom's Go library pass their stages " +
+      "after an edit. The wall time includes both builds and the check for " +
+      "races. Each figure is the median of three runs.",
+    selections: [
+      ...["3c", "3d", "4", "5b", "6b", "7b"].map((id) => `the check of ${id}`),
+      "all six checks",
+      "simulating fly.io's 6b",
+    ].map((figure) => named("stages", figure)),
+  },
+  {
+    title: "The first command",
+    method:
+      "The README's `fuzz` example runs twice in a new clone, with Deno " +
+      "installed. The first run includes downloads from a nearby npm mirror. " +
+      "Each figure is the median wall time of three clones.",
+    selections: ["the first run", "the second run", "cold against warm"]
+      .map((figure) => named("first_command", figure)),
   },
   {
     title: "Fuzzing",

@@ -6,7 +6,8 @@
  * areas, it runs only those areas, and writes their sections of that file only
  * with `--update`. An area should take less than two minutes on an idle
  * machine. The fuzzing areas are an exception, because they wait for searches
- * that find nothing, and so is `csv`, which checks many large files.
+ * that find nothing, and so are `csv`, which checks many large files, and the
+ * areas that also run an earlier release.
  *
  * @module
  */
@@ -73,6 +74,10 @@ const areas: Record<
   startup: () => import("./startup.ts"),
   tracer: () => import("./tracer.ts"),
   first_failure: () => import("./first_failure.ts"),
+  first_command: async () => ({
+    rows: (await import("./waiting.ts")).firstCommandRows,
+  }),
+  stages: async () => ({ rows: (await import("./waiting.ts")).stageRows }),
   txn_oracle: () => import("./checkers/txn_oracle.ts"),
   linearizability_oracle: () => import("./checkers/linearizability_oracle.ts"),
   porcupine: () => import("./peers/areas/porcupine.ts"),

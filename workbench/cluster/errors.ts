@@ -26,6 +26,9 @@ export class UnsupportedError extends UnusableError {
   override readonly name = "UnsupportedError";
 }
 
+/** A node never waits, so virtual time cannot advance on any host. */
+export class NodeStuck extends UnsupportedError {}
+
 /**
  * The Python host cannot control a run, although the tracer may. The message is
  * a clause that gives the reason.

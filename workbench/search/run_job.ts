@@ -9,6 +9,7 @@ import type {
   SimulationSettings,
 } from "@glomers/cluster/simulation";
 import { fingerprint, trace } from "@glomers/store/document";
+import { LimitWatcher } from "./limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
 import { StormDetector } from "./storm_detector.ts";
 import { type PortableJob, type Verdict, verdictOf } from "./verdict.ts";
@@ -27,15 +28,18 @@ interface JobHost extends SimulationSettings {
  * except for the hash, which each worker computes with its own SHA-256.
  *
  * @throws {ProgramError} if the program exceeds a limit
+ * @throws {LimitMissed} if a benchmark can no longer meet its limits
  */
 export async function runJob(
-  { run, faultPlan, exploration, want, maxMessages = Infinity }: PortableJob,
+  { run, faultPlan, exploration, want, limits, maxMessages = Infinity }:
+    PortableJob,
   { simulate, main = run.program, loops, ...host }: JobHost,
 ): Promise<{ simulation: Simulation; verdict: Verdict }> {
   const recorder = want === "events" || want === "events-without-variables"
     ? new EventRecorder(host.mapPaths)
     : undefined;
   const storm = new StormDetector(maxMessages, main, host.mapPaths);
+  const watcher = limits && new LimitWatcher(run, limits);
   const simulation = await simulate({
     ...host,
     ...recorder?.settings,
@@ -48,12 +52,14 @@ export async function runJob(
       recorder?.settings.onMessage(event);
       loops?.onMessage(event);
       storm.onMessage(event);
+      watcher?.onMessage(event);
       host.onMessage?.(event);
     },
     onEvent(time) {
       host.onEvent?.(time);
       loops?.check();
       storm.check();
+      watcher?.check();
     },
     onNodeRun: loops === undefined ? host.onNodeRun : (node, time) => {
       loops.onNodeRun(node, time);

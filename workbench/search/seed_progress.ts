@@ -6,13 +6,14 @@
  * @module
  */
 import {
+  describeLastReceived,
   involvesClient,
   type JournalEvent,
   type JournalSink,
 } from "@glomers/cluster";
 import { describeTypes, SAMPLE } from "./message_types.ts";
 
-/** An observer that is notified whenever a WebAssembly node runs. */
+/** An observer that is notified whenever a watched node runs. */
 export interface NodeWatcher {
   /** Records that a node is about to run. */
   enter(id: string, progress: SeedProgress): void;
@@ -29,8 +30,12 @@ export interface SeedProgress {
   readonly ofClients: number;
   /** Whether the run has ended and is being checked. */
   readonly isOver: boolean;
-  /** The WebAssembly node that has been running without waiting. */
+  /** The node that has been running without waiting. */
   readonly stuckNode?: string;
+  /** The watched node that ran last. */
+  readonly lastNode?: string;
+  /** A sentence about the last message that the named node received. */
+  readonly received?: string;
   /** A sentence about the latest messages, if there are enough for a storm. */
   readonly traffic?: string;
 }
@@ -59,23 +64,31 @@ export class SeedProgressReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
   /** The latest messages, as a ring buffer. */
   readonly #latest: JournalEvent["packet"][] = [];
+  readonly #lastReceived = new Map<string, JournalEvent["packet"]>();
+  #running: Pick<SeedProgress, "lastNode" | "received"> | undefined;
   #events = 0;
   #reportedAt = now();
 
   /**
    * @param hasBuiltInChecker whether the run's workload is a built-in one, as
    * opposed to a user's file
+   * @param eventsPerCheck the number of events between readings of the real clock
    */
   constructor(
     private readonly report: (reach: SeedProgress) => void,
     private readonly watcher?: NodeWatcher,
     private readonly hasBuiltInChecker: boolean = false,
+    private readonly eventsPerCheck: number = EVENTS_PER_CHECK,
   ) {}
 
-  readonly onModuleRun = (id: string): void =>
-    this.watcher?.enter(id, this.#reach);
+  readonly onModuleRun = (id: string): void => {
+    const received = describeLastReceived(this.#lastReceived.get(id));
+    this.#running = { lastNode: id, received };
+    this.watcher?.enter(id, { ...this.#reach, received });
+  };
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
+    if (type === "recv") this.#lastReceived.set(packet.dest, packet);
     if (type !== "send") return;
     this.#latest[this.#reach.messages % SAMPLE] = packet;
     this.#reach.messages++;
@@ -86,7 +99,7 @@ export class SeedProgressReporter {
     this.watcher?.leave();
     this.#reach.time = time;
     if (
-      ++this.#events % EVENTS_PER_CHECK > 0 ||
+      ++this.#events % this.eventsPerCheck > 0 ||
       now() - this.#reportedAt < INTERVAL
     ) return;
     this.#reportedAt = now();
@@ -95,7 +108,9 @@ export class SeedProgressReporter {
 
   /** The progress so far. */
   get progress(): SeedProgress {
-    if (!isMessageStorm(this.#reach, 0)) return this.#reach;
+    if (!isMessageStorm(this.#reach, 0)) {
+      return { ...this.#reach, ...this.#running };
+    }
     const types = this.#latest.map(({ body }) => body.type);
     return { ...this.#reach, traffic: describeTypes(types) };
   }
@@ -142,36 +157,42 @@ export function wasMakingProgress(
     silence <= MAX_SILENCE && !isMessageStorm(reach, silence);
 }
 
+const MODULE_LOOP = "WebAssembly cannot interrupt such a loop to run other " +
+  "goroutines. In Go, a select with an empty default case causes this.";
+
 /**
  * Explains why a run timed out, and what to do.
  *
  * @param reach the run's last progress report, if any
  * @param silence the fraction of the run's real time that passed after that
  * report
+ * @param isModule whether the nodes are WebAssembly modules
  */
 export function explainTimeout(
   reach: SeedProgress | undefined,
   silence: number,
+  isModule: boolean = true,
 ): string {
   const loops = "a node is stuck in a busy loop, or computes for longer " +
     "than --seed-timeout.";
   if (reach === undefined) {
     return `Virtual time stopped advancing near the start: ${loops}`;
   }
+  const received = reach.received ? ` ${reach.received}` : "";
   if (reach.stuckNode !== undefined) {
     return `Node ${reach.stuckNode} stopped waiting for input or timers at ` +
       `${(reach.time / 1000).toFixed(3)} s, so virtual time cannot advance. ` +
-      "The node is in a busy loop, or computes for longer than " +
-      "--seed-timeout. WebAssembly cannot interrupt such a loop to run other " +
-      "goroutines. In Go, a select with an empty default case causes this.";
+      "The node is stuck in a busy loop, or computes for longer than " +
+      `--seed-timeout.${received}${isModule ? ` ${MODULE_LOOP}` : ""}`;
   }
   const why = reach.isOver
     ? "The nodes finished, but the checkers did not. Raise --seed-timeout."
     : silence > MAX_SILENCE
-    ? `Then virtual time stopped advancing: ${loops}`
+    ? `Then virtual time stopped advancing: ${loops}` +
+      (reach.lastNode ? ` Node ${reach.lastNode} ran last.${received}` : "")
     : isMessageStorm(reach, silence)
     ? "This is a message storm. Check whether nodes forward messages that they " +
-      "have already seen, or reply to each other's replies. A replay with --log-net-send prints the messages."
+      "have already seen, or reply to each other's replies. `simulate --log-net-send` prints the messages."
     : "It was still making progress. Raise --seed-timeout or lower --time-limit.";
   return `The run reached ${describeProgress(reach)}\n${why}`;
 }

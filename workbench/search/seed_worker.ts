@@ -15,7 +15,11 @@ import { messageOf, traceOf } from "@glomers/maelstrom/basics";
 import { journalLine, Random } from "@glomers/cluster";
 import { linesOf, RunError, stringifyJson } from "@glomers/common";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { UncontrolledError, UnsupportedError } from "@glomers/cluster/errors";
+import {
+  NodeStuck,
+  UncontrolledError,
+  UnsupportedError,
+} from "@glomers/cluster/errors";
 import {
   canSuspend,
   currentScope,
@@ -41,6 +45,8 @@ import {
 } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { LimitMissed } from "./limit_watcher.ts";
+import { type SeedPoolOptions } from "./pool/options.ts";
 import { MessageStorm } from "./storm_detector.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
@@ -83,7 +89,10 @@ const importScope = (): NodeScope =>
   }, new Random("import"));
 
 /** A job as the pool sends it, with the redirected imports of its program. */
-interface WorkerJob extends SeedJob {
+interface WorkerJob
+  extends
+    SeedJob,
+    Pick<SeedPoolOptions, "limitsOnlyStandstill" | "stepSeconds"> {
   readonly imports?: ProgramImports;
   /** The command that starts Python, for a run on the Python host. */
   readonly interpreter?: readonly string[];
@@ -115,11 +124,23 @@ export class SeedWorker {
     importScope().enter();
     try {
       const isBuiltIn = !isModulePath(job.run.workload);
-      const reporter = new SeedProgressReporter(report, watcher, isBuiltIn);
+      // A few events of a slow node can take as long as the limit.
+      const eventsPerCheck = job.limitsOnlyStandstill ? 1 : undefined;
+      const reporter = new SeedProgressReporter(
+        report,
+        watcher,
+        isBuiltIn,
+        eventsPerCheck,
+      );
       // A confirming replay must not have the memory addresses of the first run.
       if (job.want === "hash") this.#forkServers.close();
       using python = job.run.host === "python"
-        ? new PythonHost(job.run, job.interpreter, this.#forkServers)
+        ? new PythonHost(
+          job.run,
+          job.interpreter,
+          this.#forkServers,
+          job.stepSeconds,
+        )
         : undefined;
       const answer = await this.#performGuarded(job, reporter, python);
       if (python?.uncontrolled) throw python.uncontrolled;
@@ -189,7 +210,8 @@ export class SeedWorker {
           loadWith,
         ));
       } else if (options.isExecutable) {
-        program = python ?? resources.use(await openTracer(options, storePath));
+        program = python ??
+          resources.use(await openTracer(options, storePath, job.stepSeconds));
       } else program = await this.#load(job, loops);
     } catch (error) {
       const text = messageOf(error);
@@ -233,6 +255,8 @@ export class SeedWorker {
         onEvent: (time) => reporter.onEvent(time),
         onEnd: reporter.onEnd,
         onModuleRun: reporter.onModuleRun,
+        // A loop may be in a package, or consist of promises.
+        onNodeRun: loops && reporter.onModuleRun,
         log: (_node, text) => denials.scan(text),
         uncaught: async () => {
           // The engine reports rejections in a later turn of the event loop.
@@ -246,11 +270,18 @@ export class SeedWorker {
         return { ...abortedVerdict(message), loop: { message, position } };
       }
       if (error instanceof MessageStorm) return stormVerdict(error);
+      if (error instanceof LimitMissed) {
+        return { ...abortedVerdict(error.message), miss: error.miss };
+      }
       if (error instanceof RunError) {
         denials.scan(error.message);
         if (denials.found && !options.isExecutable) return denials.found;
         const isUnsupported = error instanceof UnsupportedError;
-        return { unusable: error.message, isUnsupported };
+        return {
+          unusable: error.message,
+          isUnsupported,
+          ...error instanceof NodeStuck && { isStuck: true },
+        };
       }
       throw error;
     }

@@ -13,7 +13,7 @@ import { describeTypes, SAMPLE } from "./message_types.ts";
 import { lineIn, senderStack } from "./sender_stack.ts";
 
 /** The number of messages that the nodes may send in even the smallest run. */
-const MIN_MESSAGE_LIMIT = 300_000;
+export const MIN_MESSAGE_LIMIT = 300_000;
 /**
  * The number of messages that the nodes may send per operation and pair of
  * nodes. Flooding with acknowledgments needs two.

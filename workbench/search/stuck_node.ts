@@ -1,7 +1,7 @@
 /**
- * Names the WebAssembly node that is stuck in a busy loop.
+ * Names the WebAssembly or TypeScript node that is stuck in a busy loop.
  *
- * A module that loops without a WASI call blocks the worker's main thread, so
+ * Such a node blocks the worker's main thread, so
  * that thread cannot report anything. Instead, the main thread records in
  * shared memory which node it is about to run. A second thread watches that
  * memory and sends a progress report if the node does not return.
@@ -40,8 +40,8 @@ onmessage = ({ data: { state, progress, name } }) => {
     if (turn === ${IDLE} || turn === reported) continue;
     if (Atomics.compareExchange(state, 0, turn, ${REPORTING}) !== turn) continue;
     const [nameLength, time, messages, ofClients] = progress;
-    const stuckNode = String.fromCharCode(...name.subarray(0, nameLength));
-    const reach = { time, messages, ofClients, isOver: false, stuckNode };
+    const [stuckNode, received] = String.fromCharCode(...name.subarray(0, nameLength)).split("\\0");
+    const reach = { time, messages, ofClients, isOver: false, stuckNode, received };
     try {
       Deno.stdout.writeSync(new TextEncoder().encode(JSON.stringify({ reach }) + "\\n"));
     } finally {
@@ -54,8 +54,8 @@ onmessage = ({ data: { state, progress, name } }) => {
 
 /** The number of values in the shared copy of the run's progress. */
 const PROGRESS_FIELDS = 4;
-/** The number of characters of a node's name that a report can contain. */
-const MAX_NAME = 256;
+/** The number of characters of a node's name and last message in a report. */
+const MAX_NAME = 512;
 
 /** Watches the nodes of one worker process. The thread starts on first use. */
 export class StuckNodeWatcher implements NodeWatcher {
@@ -74,11 +74,15 @@ export class StuckNodeWatcher implements NodeWatcher {
   #stored = IDLE;
 
   /** Records that a node is about to run. */
-  enter(id: string, { time, messages, ofClients }: SeedProgress): void {
+  enter(
+    id: string,
+    { time, messages, ofClients, received }: SeedProgress,
+  ): void {
     this.#thread ??= this.#start();
     this.leave();
-    const length = Math.min(id.length, MAX_NAME);
-    for (let i = 0; i < length; i++) this.#name[i] = id.charCodeAt(i);
+    const text = received === undefined ? id : `${id}\0${received}`;
+    const length = Math.min(text.length, MAX_NAME);
+    for (let i = 0; i < length; i++) this.#name[i] = text.charCodeAt(i);
     this.#progress.set([length, time, messages, ofClients]);
     this.#turn = this.#turn % MAX_TURN + 1;
     this.#store(this.#turn);

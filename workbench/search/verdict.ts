@@ -33,6 +33,7 @@ import type { ProgramError } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import type { KnownVariables } from "@glomers/store/document";
+import type { EarlyLimits, EarlyMiss } from "./limit_watcher.ts";
 import { type RunEvents } from "./run_events.ts";
 import type { MessageStorm } from "./storm_detector.ts";
 
@@ -62,6 +63,8 @@ export interface PortableJob {
     | "events-without-variables";
   /** The number of messages from nodes at which the run fails as a storm. */
   readonly maxMessages?: number;
+  /** The limits at which a benchmark is aborted. */
+  readonly limits?: EarlyLimits;
   /** The real time after which a loop aborts the run with its line, in ms. */
   readonly loopLimit?: number;
 }
@@ -163,6 +166,8 @@ export interface Verdict extends UncaughtCount {
   readonly wasTooLong?: boolean;
   /** Whether the run timed out because virtual time stopped advancing. */
   readonly hasStalled?: boolean;
+  /** The reason why the run could no longer meet the job's `limits`. */
+  readonly miss?: EarlyMiss;
   /** The loop that exceeded the job's `loopLimit`. */
   readonly loop?: Pick<ProgramError, "message" | "position">;
   /**
@@ -185,6 +190,8 @@ export interface Unusable {
   readonly needsTracer?: boolean;
   /** Whether the cause is a limit of the simulator and not of the program. */
   readonly isUnsupported?: boolean;
+  /** Whether that limit is a node that never waits. */
+  readonly isStuck?: boolean;
 }
 
 /** A worker's report of an error that did not originate in a node. */

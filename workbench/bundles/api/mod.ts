@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { type Recipe, runDeno } from "../build.ts";
+export { MIN_AGE, type Recipe, runDeno } from "../build.ts";
 export {
   bundle,
   type BundleEntry,

@@ -5,7 +5,7 @@
  */
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { buildModule } from "./build_module.ts";
-import { type Project } from "./project.ts";
+import { type NodeTarget } from "./node_target.ts";
 import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
 
 /**
@@ -15,22 +15,19 @@ import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
  * race detector, which needs an executable
  */
 export async function buildForRaces(
-  project: Project,
-  exercise: string,
+  target: NodeTarget,
   signal: AbortSignal,
   asModule = false,
 ): Promise<RaceProgram> {
-  const { root, language: { races, wasi } } = project;
+  const { races, wasi } = target.language;
   if (races === undefined) return {};
   const request: RaceRequest = {
-    root,
-    exercise,
+    ...target,
     signal,
     ...asModule && wasi && {
       wasi: {
         target: wasi.target,
-        build: (output, env) =>
-          buildModule(project, wasi, exercise, output, env),
+        build: (output, env) => buildModule(target, wasi, output, env),
       },
     },
   };

@@ -4,13 +4,13 @@
  * @module
  */
 import { copyFileSync, mkdirSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { buildProgram } from "../build/build_program.ts";
 import { type WasiBuild } from "./languages.ts";
-import { type Project } from "./project.ts";
+import { type NodeFiles } from "./node_target.ts";
 
 /**
  * Builds a node whose native build has succeeded. The module is kept beside the
@@ -20,18 +20,14 @@ import { type Project } from "./project.ts";
  * @throws {UnsupportedError} if this node cannot be built
  */
 export function buildModule(
-  project: Project,
+  files: NodeFiles,
   { input, target }: WasiBuild,
-  exercise: string,
-  module: string = join(
-    project.root,
-    `${project.language.program(exercise)}.wasm`,
-  ),
+  module: string = `${files.program}.wasm`,
   env?: Readonly<Record<string, string>>,
 ): string {
   try {
     using built = buildProgram(
-      input(resolve(project.sourceOf(exercise))),
+      input(files),
       { ...process.env, ...env },
       target,
     );

@@ -5,12 +5,15 @@
  * @module
  */
 import { spawn, type SpawnOptions, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
 import { quoted } from "@glomers/flags";
 import { isFile } from "@glomers/cluster/search-path";
+import { PROJECT_FILE } from "./find_project.ts";
 import { type Toolchain } from "./languages.ts";
+import { type NodeTarget, OUTPUT_FOLDER } from "./node_target.ts";
 import { type Project } from "./project.ts";
 
 type BuildOptions = SpawnOptions & { readonly signal: AbortSignal };
@@ -18,17 +21,21 @@ type BuildOptions = SpawnOptions & { readonly signal: AbortSignal };
 /**
  * Builds a node. The toolchain prints its errors directly to the terminal.
  *
+ * @param id the ID of a stage, or the name of a challenge for its first stage
  * @param output the stream for the standard output of the build
  * @returns the absolute path of the program, or undefined if the build failed
  * @throws {RunError} if the source file or the toolchain is missing
  */
 export async function buildNode(
   project: Project,
-  exercise: string,
+  id: string,
   signal: AbortSignal,
   output: "stdout" | "stderr" = "stdout",
 ): Promise<string | undefined> {
-  const { root, language, build } = project;
+  const { root } = project;
+  const planned = project.targetOf(id);
+  const { language, build } = planned;
+  if (planned.origin === "blank") throw new RunError(describeMissing(planned));
   const options: BuildOptions = {
     cwd: root,
     signal,
@@ -39,26 +46,53 @@ export async function buildNode(
     ],
   };
   if (build !== undefined) {
-    const args = ["-c", buildScript(build, exercise)];
-    if (!await succeeds("/bin/sh", args, options)) return undefined;
+    if (!await succeeds("/bin/sh", ["-c", build], options)) return undefined;
   }
-  // The project's build command may have created this file.
-  const source = project.sourceOf(exercise);
-  if (!isFile(source)) {
-    throw new RunError(
-      `The program for this stage must be in ${source}, but that file does ` +
-        "not exist. Restore it, or copy the starter from a new project.",
-    );
+  // The project's build command may have created the files.
+  const target = build === undefined ? planned : project.targetOf(id);
+  const { source, program, folder } = target;
+  if (!(source === program ? isFile : existsSync)(source)) {
+    throw new RunError(describeMissing(target));
   }
-  const program = join(root, language.program(exercise));
   if (language.toolchain === undefined) return program;
+  if (dirname(program) === join(root, OUTPUT_FOLDER)) {
+    mkdirSync(dirname(program), { recursive: true });
+    writeFileSync(join(dirname(program), ".gitignore"), "*\n");
+  }
   const { command, homepage, buildArguments } = language.toolchain;
   const advice = `This project requires ${language.title}. Install it from ` +
     `${homepage} and try again.`;
-  const args = buildArguments(exercise);
-  if (!await succeeds(command, args, options, advice)) return undefined;
+  const args = buildArguments(target);
+  if (!await succeeds(command, args, { ...options, cwd: folder }, advice)) {
+    return undefined;
+  }
   skipLauncher(language.toolchain, root);
   return program;
+}
+
+/** Says why a stage has no program, and what to do. */
+export function describeMissing(target: NodeTarget): string {
+  const { stage, challenge, origin, unit, language: { namingField } } = target;
+  const path = relative("", target.source);
+  const setting =
+    `"${namingField}" for "${challenge}" or "${stage}" in the "programs" of ${PROJECT_FILE}`;
+  if (origin === "blank") {
+    return `Stage ${stage} has no program. Set ${setting}.`;
+  }
+  if (origin === "starter") {
+    return `The program for this stage must be in ${path}, but that file does ` +
+      `not exist. Restore it, copy the starter from a new project, or set ${setting}.`;
+  }
+  const problems = {
+    program: `"${unit}" is neither a file nor a command on PATH` +
+      (unit.includes(" ") ? ', and arguments belong in "args"' : ""),
+    package: `${path} does not exist`,
+    binary: `\`cargo metadata\` lists no binary "${unit}" in the folder ` +
+      `"${relative("", target.folder) || "."}", which "package" can change`,
+  };
+  return `Stage ${stage} has no program, because ${
+    problems[namingField]
+  }. Check ${setting}.`;
 }
 
 /**
@@ -90,24 +124,21 @@ async function succeeds(
   return code === 0;
 }
 
-/** Inserts the name of an exercise into a project's build command. */
-const buildScript = (build: string, exercise: string): string =>
-  build.replaceAll("{challenge}", exercise);
-
 /**
  * Returns the shell command that builds a node, or undefined if the node runs
  * from its source.
  */
 export function buildCommand(
-  { root, language, build }: Project,
-  exercise: string,
+  { root }: Project,
+  target: NodeTarget,
 ): string | undefined {
-  if (build !== undefined) return inFolder(root, buildScript(build, exercise));
-  const { toolchain } = language;
-  const isScript = language.program(exercise) === language.source(exercise);
-  if (toolchain === undefined || isScript) return undefined;
-  const words = [toolchain.command, ...toolchain.buildArguments(exercise)];
-  return inFolder(root, quoted(words));
+  const { build, folder, program, source, language: { toolchain } } = target;
+  const commands = build === undefined ? [] : [inFolder(root, build)];
+  if (toolchain !== undefined && program !== source) {
+    const words = [toolchain.command, ...toolchain.buildArguments(target)];
+    commands.push(inFolder(folder, quoted(words)));
+  }
+  return commands.join(" && ") || undefined;
 }
 
 function inFolder(path: string, command: string): string {

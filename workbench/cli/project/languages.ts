@@ -5,9 +5,10 @@
  * @module
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join, relative } from "node:path";
 import { type TemplateId } from "@glomers/exercises/service-calls";
 import { findCargoSource } from "../build/cargo_binaries.ts";
+import { type NodeFiles } from "./node_target.ts";
 import { buildGoForRaces } from "./races/go_build.ts";
 import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
 import { buildRustForRaces } from "./races/rust_build.ts";
@@ -17,6 +18,8 @@ export interface Language {
   /** The name of the language on the command line, and of its template. */
   readonly id: TemplateId;
   readonly title: string;
+  /** The field with which an entry of the project file names a node. */
+  readonly namingField: "program" | "package" | "binary";
   /** The pattern of the file names that can affect a node. */
   readonly sourceFiles: RegExp;
   /** Whether the node runs as a process, not inside the simulator. */
@@ -46,22 +49,37 @@ export interface Toolchain {
    * The arguments that make an interpreter print the path of its executable.
    */
   readonly pathArguments?: readonly string[];
-  /** Returns the arguments that build the program of an exercise. */
-  buildArguments(exercise: string): readonly string[];
+  /** Returns the toolchain's name for the starter of an exercise. */
+  unit(exercise: string): string;
+  /** Returns the arguments that build a node in its folder. */
+  buildArguments(files: NodeFiles): readonly string[];
 }
 
 /** How a node is built for machines on which the tracer is unavailable. */
 export interface WasiBuild {
   /** The Rust target. */
   readonly target?: string;
-  /** Returns the file or folder to compile, given the main source file. */
-  input(source: string): string;
+  /** Returns the file or folder to compile. */
+  input(files: NodeFiles): string;
 }
+
+export const ANY_LANGUAGE: Language = {
+  id: "other",
+  title: "any language",
+  namingField: "program",
+  // Every file counts, except the progress, logs and the backups of editors.
+  sourceFiles: /^(?!glomers\.json).*(?<!\.log|[~#])$/,
+  isTraced: true,
+  workflowSteps: ["# Install your language's tools here."],
+  source: (exercise) => exercise,
+  program: (exercise) => exercise,
+};
 
 export const languages: readonly Language[] = [
   {
     id: "typescript",
     title: "TypeScript",
+    namingField: "program",
     sourceFiles: /\.[cm]?[jt]s$/,
     isTraced: false,
     workflowSteps: [],
@@ -71,14 +89,16 @@ export const languages: readonly Language[] = [
   {
     id: "python",
     title: "Python",
+    namingField: "program",
     sourceFiles: /\.py$/,
     isTraced: true,
     toolchain: {
       command: "python3",
       homepage: "https://www.python.org/downloads/",
       pathArguments: ["-c", "import sys; print(sys.executable)"],
+      unit: (exercise) => `${exercise}.py`,
       // Report a syntax error once, instead of as a crash of every node.
-      buildArguments: (exercise) => ["-m", "py_compile", `${exercise}.py`],
+      buildArguments: ({ unit }) => ["-m", "py_compile", unit],
     },
     workflowSteps: [],
     source: (exercise) => `${exercise}.py`,
@@ -87,22 +107,24 @@ export const languages: readonly Language[] = [
   {
     id: "go",
     title: "Go",
+    namingField: "package",
     sourceFiles: /\.go$|^go\.mod$/,
     isTraced: true,
     toolchain: {
       command: "go",
       homepage: "https://go.dev/doc/install",
-      buildArguments: (exercise) => [
+      unit: (exercise) => `./cmd/${exercise}`,
+      buildArguments: ({ folder, unit, program }) => [
         "build",
         // Otherwise every commit would change the executable.
         "-buildvcs=false",
         "-o",
-        `bin/${exercise}`,
-        `./cmd/${exercise}`,
+        relative(folder, program),
+        unit,
       ],
     },
     races: buildGoForRaces,
-    wasi: { input: dirname },
+    wasi: { input: ({ folder, unit }) => join(folder, unit) },
     workflowSteps: [
       "- uses: actions/setup-go@v7",
       "  with: { go-version: stable }",
@@ -114,12 +136,14 @@ export const languages: readonly Language[] = [
   {
     id: "rust",
     title: "Rust",
+    namingField: "binary",
     sourceFiles: /\.rs$|^Cargo\.toml$/,
     isTraced: true,
     toolchain: {
       command: "cargo",
       homepage: "https://rustup.rs",
-      buildArguments: (exercise) => [
+      unit: (exercise) => exercise,
+      buildArguments: ({ unit }) => [
         "build",
         "--release",
         "--workspace",
@@ -127,26 +151,17 @@ export const languages: readonly Language[] = [
         "--target-dir",
         "target",
         "--bin",
-        exercise,
+        unit,
       ],
     },
     races: buildRustForRaces,
-    wasi: { target: "wasm32-wasip1-threads", input: (source) => source },
+    wasi: { target: "wasm32-wasip1-threads", input: ({ source }) => source },
     workflowSteps: [],
     source: (exercise) => `src/bin/${exercise}.rs`,
     findSource: findCargoSource,
     program: (exercise) => `target/release/${exercise}`,
   },
-  {
-    id: "other",
-    title: "any language",
-    // Every file counts, except the progress, logs and the backups of editors.
-    sourceFiles: /^(?!glomers\.json).*(?<!\.log|[~#])$/,
-    isTraced: true,
-    workflowSteps: ["# Install your language's tools here."],
-    source: (exercise) => exercise,
-    program: (exercise) => exercise,
-  },
+  ANY_LANGUAGE,
 ];
 
 /** Lists the IDs of all languages for a message. */

@@ -3,16 +3,19 @@
  *
  * @module
  */
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import { UsageError } from "@glomers/flags";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
+import { isFile } from "@glomers/cluster/search-path";
 import { RunError } from "@glomers/common";
 import { calledAs } from "@glomers/flags/command";
 import type { Level } from "@glomers/search/exercises";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { formatLanguages, type Language, languages } from "./languages.ts";
+import { locateNode, type NodeTarget } from "./node_target.ts";
+import { findEntryMistake, type ProgramEntries } from "./program_entries.ts";
 
 /** The learner's progress in one stage. */
 export interface StageRecord {
@@ -31,7 +34,9 @@ export interface StageRecord {
 /** The content of {@linkcode PROJECT_FILE}. */
 interface ProjectFile {
   readonly language: string;
+  /** The shell command that builds every node of an `other` project. */
   readonly build?: string;
+  readonly programs?: ProgramEntries;
   /** The stage that commands use if the learner does not name one. */
   readonly current?: string;
   readonly stages?: Readonly<Record<string, StageRecord>>;
@@ -67,19 +72,31 @@ export class Project {
     throw new UsageError(
       "this folder is not part of an exercise project. Change to your " +
         `project's folder, or create a project (${formatLanguages()}):\n` +
-        `  ${calledAs("new")} python my-glomers`,
+        `  ${calledAs("new")} python my-glomers\n` +
+        `If this folder already has your solutions:\n  ${
+          calledAs("new")
+        } other .`,
     );
   }
 
   /** Writes the project file of a new project. */
-  static initialize(root: string, language: Language): Project {
-    writeFileSync(join(root, PROJECT_FILE), format({ language: language.id }));
+  static initialize(
+    root: string,
+    language: Language,
+    programs?: ProgramEntries,
+  ): Project {
+    const text = format({ language: language.id, programs });
+    writeFileSync(join(root, PROJECT_FILE), text, { flag: "wx" });
     return new Project(root);
   }
 
-  /** The shell command that builds the nodes of an `other` project, if any. */
-  get build(): string | undefined {
-    return this.language.id === "other" ? this.#read().build : undefined;
+  /** The fields of the project file that determine the nodes. */
+  get layout(): Pick<ProjectFile, "build" | "programs"> {
+    const { build, programs } = this.#read();
+    return {
+      build: this.language.id === "other" ? build : undefined,
+      programs,
+    };
   }
 
   /** The ID of the stage that the learner is working on, if one is saved. */
@@ -91,12 +108,18 @@ export class Project {
     this.#write({ ...this.#read(), current: stage });
   }
 
-  /** Returns the learner's file for an exercise, as a path to display. */
-  sourceOf(exercise: string): string {
-    const { root, language } = this;
-    const starter = join(root, language.source(exercise));
-    if (existsSync(starter)) return relative("", starter);
-    return relative("", language.findSource?.(root, exercise) ?? starter);
+  /** @param id the ID of a stage, or the name of a challenge for its first stage */
+  targetOf(id: string): NodeTarget {
+    const { build, programs } = this.layout;
+    return locateNode(id, this.root, this.language, programs, build);
+  }
+
+  /** Checks whether a node is named or exists, or whether a build may create it. */
+  hasProgram({ origin, source, build }: NodeTarget): boolean {
+    if (origin !== "starter") return origin === "named";
+    const buildsEveryNode = build !== undefined &&
+      this.layout.programs === undefined;
+    return buildsEveryNode || isFile(source);
   }
 
   progressOf(stage: string): StageRecord {
@@ -120,12 +143,19 @@ export class Project {
   #read(): ProjectFile {
     let file: unknown;
     try {
-      file = JSON.parse(readFileSync(this.#path, "utf8"));
+      file = JSON.parse(
+        readFileSync(this.#path, "utf8").replace(/^\uFEFF/, ""),
+      );
     } catch (error) {
       throw this.#invalid(messageOf(error));
     }
-    if (isProjectFile(file)) return file;
-    throw this.#invalid("a field is missing or has the wrong type");
+    if (!isProjectFile(file)) {
+      throw this.#invalid("a field is missing or has the wrong type");
+    }
+    const { programs = {}, language } = file;
+    const mistake = findEntryMistake(programs, language);
+    if (mistake === undefined) return file;
+    throw new RunError(`Cannot use ${this.#path}: ${mistake}`);
   }
 
   /** Replaces the file atomically, so that no command reads half of it. */

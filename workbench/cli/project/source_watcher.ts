@@ -8,6 +8,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCodeOf } from "@glomers/common/files";
+import { RunError } from "@glomers/common";
+import { ANY_LANGUAGE } from "./languages.ts";
 import { type Project } from "./project.ts";
 
 /** The time between two scans, in ms. */
@@ -41,12 +43,11 @@ export class SourceWatcher {
   }
 
   /**
-   * Runs a build. A project's own command may write any file, so changes do not
+   * Runs a project's own build command. It may write any file, so changes do not
    * count while it runs. If an existing file changes that the previous build
    * left alone, the learner may have saved it, so the build is repeated.
    */
   async build<T>(run: () => Promise<T>): Promise<T> {
-    if (this.project.build === undefined) return await run();
     for (let builds = 1;; builds++) {
       const inputs = new Set(this.#stamps.keys()).difference(this.#outputs);
       this.#isBuilding = true;
@@ -70,9 +71,22 @@ export class SourceWatcher {
   }
 }
 
-function stampsOf({ root, language }: Project): Stamps {
+function stampsOf(project: Project): Stamps {
   const stamps = new Map<string, string>();
-  for (const path of listFiles(root, language.sourceFiles)) {
+  let { sourceFiles } = project.language;
+  // The project file also holds the progress, whose changes must not count.
+  try {
+    const { layout } = project;
+    stamps.set("layout", JSON.stringify(layout));
+    if (Object.values(layout.programs ?? {}).some(({ program }) => program)) {
+      sourceFiles = ANY_LANGUAGE.sourceFiles;
+    }
+  } catch (error) {
+    if (!(error instanceof RunError)) throw error;
+    // The change starts a check, which reports the mistake.
+    stamps.set("layout", error.message);
+  }
+  for (const path of listFiles(project.root, sourceFiles)) {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats) stamps.set(path, `${stats.mtimeMs} ${stats.size}`);
   }

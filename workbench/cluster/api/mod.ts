@@ -6,6 +6,7 @@
  */
 export { Random } from "@glomers/common/random";
 export {
+  describeLastReceived,
   involvesClient,
   Journal,
   type JournalEvent,

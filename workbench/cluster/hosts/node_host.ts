@@ -69,6 +69,8 @@ export interface NodeEvents {
    * so the run has no verdict.
    */
   unsupported?(text: string): void;
+  /** The node never waits, which only real time can judge. */
+  stuck?(text: string): void;
   /** The node exited for a reason that is not a bug, such as a full disk. */
   stopped?(why: string): void;
   /** The node was killed, and its simulated disk lost this unsynced data. */

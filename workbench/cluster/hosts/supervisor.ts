@@ -7,6 +7,7 @@
  */
 import { truncate } from "@glomers/common";
 import { type FaultyDisk } from "../disk/disk_fault.ts";
+import { describeLastReceived, type Packet } from "../network/journal.ts";
 import { type LogBudget } from "../output/log_limit.ts";
 import { NodeStderr } from "../output/node_stderr.ts";
 import { MAX_QUOTED_LINE, NodeStdout } from "../output/node_stdout.ts";
@@ -53,6 +54,7 @@ interface Exit {
 export class Supervisor {
   #starts = 0;
   #isRunning = false;
+  #lastReceived: Packet | undefined;
   #stdout: NodeStdout | undefined;
   #stderr: NodeStderr | undefined;
 
@@ -78,6 +80,7 @@ export class Supervisor {
     );
     const stderr = new NodeStderr(host.log);
     this.#starts++;
+    this.#lastReceived = undefined;
     this.#isRunning = true;
     this.#stdout = stdout;
     this.#stderr = stderr;
@@ -91,6 +94,11 @@ export class Supervisor {
       },
       flush: () => stderr.flush(),
     };
+  }
+
+  /** Records a delivery, in case the node gets stuck. */
+  received(packet: Packet): void {
+    this.#lastReceived = packet;
   }
 
   /** Records that a node in this process sent a message without printing it. */
@@ -172,6 +180,24 @@ export class Supervisor {
     const seconds = (this.host.now() / 1000).toFixed(3);
     this.unsupported(
       `The simulator stopped node ${this.id} at ${seconds} s, because ${reason}.`,
+    );
+  }
+
+  /**
+   * Ends the run without a verdict, because the node is in a busy loop.
+   *
+   * @param activity a clause that describes the loop
+   */
+  stuck(activity: string): void {
+    const { failed, unsupported = failed, stuck = unsupported } = this.events;
+    const seconds = (this.host.now() / 1000).toFixed(3);
+    stuck(
+      `The simulator stopped node ${this.id} at ${seconds} s, because it is stuck: ` +
+        `${activity} without waiting for input, a lock or a timer. ` +
+        `${
+          describeLastReceived(this.#lastReceived)
+        } Virtual time advances only ` +
+        `while all threads wait, so a busy loop cannot be simulated.${this.#logEvidence}`,
     );
   }
 

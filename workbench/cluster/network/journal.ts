@@ -6,7 +6,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { mayBeInexact, parseExact, plainCopy } from "@glomers/maelstrom/basics";
 import { isClient } from "@glomers/checkers/history";
-import { copyJson, parseJson, stringifyJson } from "@glomers/common";
+import { copyJson, parseJson, stringifyJson, truncate } from "@glomers/common";
 
 /**
  * A message in the network.
@@ -354,4 +354,14 @@ export class Journal {
   *lines(): Generator<string> {
     for (const event of this.events) yield journalLine(event);
   }
+}
+
+/** The number of characters that are quoted from a stuck node's last message. */
+const MAX_QUOTED_BODY = 120;
+
+/** Returns a sentence about the last message that a stuck node received. */
+export function describeLastReceived(packet: Packet | undefined): string {
+  if (packet === undefined) return "It had not received any message.";
+  const body = truncate(packet.text, MAX_QUOTED_BODY);
+  return `The last message that it received was ${body} from ${packet.src}.`;
 }

@@ -9,6 +9,7 @@ import { Network } from "../network/network.ts";
 import { type NodeEvents } from "../hosts/node_host.ts";
 import {
   NodeExited,
+  NodeStuck,
   ReceiverFlooded,
   UnknownDestination,
   UnsupportedError,
@@ -77,6 +78,7 @@ export class NodeMonitor {
       failed,
       refused: (text) => fail(new UnusableError(text)),
       unsupported: (text) => fail(new UnsupportedError(text)),
+      stuck: (text) => fail(new NodeStuck(text)),
       exited: (text) => fail(new NodeExited(text, id, scheduler.now())),
       stopped: (why) => {
         this.stops.push({ at: scheduler.now(), why });

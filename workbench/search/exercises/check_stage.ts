@@ -23,7 +23,7 @@ import {
   reduceFailure,
   type ReduceOptions,
 } from "../reduce_failure.ts";
-import { messageLimit } from "../storm_detector.ts";
+import { messageLimit, MIN_MESSAGE_LIMIT } from "../storm_detector.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type Level, type StageResult } from "./stage_result.ts";
 
@@ -45,7 +45,8 @@ const INTERPRETER_COST = 2;
 const USUAL_REQUESTS = 200;
 
 /** The program to check, and how to run it. */
-export interface StageCheckOptions {
+export interface StageCheckOptions
+  extends Partial<Pick<SimulatedRun, "args" | "env">> {
   /** The path of the node program. */
   readonly program: string;
   /** Whether the program runs as a process. */
@@ -69,6 +70,8 @@ export interface StageCheckOptions {
   readonly signal?: AbortSignal;
   /** Whether to skip the remaining seeds once a seed has failed. */
   readonly stopAtFirstFailure?: boolean;
+  /** Whether a slow benchmark ends once it can no longer meet its limits. */
+  readonly stopAtMissedLimit?: boolean;
   /** Shrinks and explains a failure. @default `reduceFailure` on the runner */
   readonly reduce?: (
     failure: FoundFailure,
@@ -132,6 +135,7 @@ class StageChecker {
   readonly #isFlyIo: boolean;
   readonly #hasFewerRuns: boolean | undefined;
   readonly #jobs: readonly SeedJob[];
+  readonly #measured = new Map<RunFigures, FailingRun>();
   #result: StageResult;
 
   constructor(
@@ -176,67 +180,101 @@ class StageChecker {
 
   /** Runs the seeds and the benchmark, and returns whether all of them pass. */
   async #passes(): Promise<boolean> {
-    await this.#runSeeds();
+    const { runner, stopAtFirstFailure } = this.options;
+    const seeds = this.#seedJobs();
     const isMeasured = !this.#isFlyIo || this.#hasFlyIoLimits();
-    if (this.#result.first === undefined && isMeasured) await this.#measure();
+    const benchmarks = isMeasured ? this.#benchmarkJobs() : [];
+    // A benchmark that follows the seeds directly leaves no worker idle. A
+    // runner that cannot abandon it must know first that it is needed.
+    const batches = runner.abandon
+      ? [[...seeds, ...benchmarks]]
+      : [seeds, benchmarks];
+    for (const jobs of batches) {
+      if (this.#hasFailed) break;
+      for await (const [job, verdict] of runner.all(jobs)) {
+        const index = seeds.indexOf(job);
+        if (index >= 0) this.#judgeSeed(index, job, verdict);
+        else this.#judgeBenchmark(job, verdict);
+        const hasMoreSeeds = index >= 0 && index < seeds.length - 1;
+        if (this.#hasFailed && (stopAtFirstFailure || !hasMoreSeeds)) {
+          runner.abandon?.();
+          break;
+        }
+        if (isMeasured && !hasMoreSeeds) this.#update({ status: "measuring" });
+      }
+    }
+    if (!this.#hasFailed && isMeasured) this.#applyLimits();
+    return !this.#hasFailed;
+  }
+
+  get #hasFailed(): boolean {
     const { first, exceeded } = this.#result;
-    return first === undefined && exceeded.length === 0;
+    return first !== undefined || exceeded.length > 0;
   }
 
   #hasFlyIoLimits(): boolean {
     return withFlyIoLimits(this.stage).benchmark.limits !== undefined;
   }
 
-  async #runSeeds(): Promise<void> {
-    const { runner, stopAtFirstFailure, host } = this.options;
+  #seedJobs(): SeedJob[] {
     // The benchmark does without these switches, because they add latency.
-    const switchAtLocks = host === "python" && !this.#isFlyIo;
-    const jobs = this.#jobs.map((job, index) => ({
+    const switchAtLocks = this.options.host === "python" && !this.#isFlyIo;
+    return this.#jobs.map((job) => ({
       ...job,
-      index,
       ...this.#jobFor({ ...job.run, switchAtLocks }),
     }));
-    for await (const [job, verdict] of runner.all(jobs)) {
-      const { index } = job;
-      const run = scripted(job, verdict);
-      const isValid = this.#isFlyIo
-        ? verdict.asMaelstrom?.valid === true
-        : !failsStage(verdict, index + 1);
-      const isFirstFailure = !isValid && this.#result.first === undefined;
-      this.#update({
-        seeds: this.#result.seeds.with(index, {
-          seed: run.seed,
-          status: isValid ? "passed" : "failed",
-        }),
-        ...isFirstFailure && { first: { run, verdict } },
-        // In the calm run, no fault can account for a second reply.
-        ...index === 0 && isValid && { notes: verdict.replyNotes },
-      });
-      if (!isValid && stopAtFirstFailure) return;
-    }
   }
 
-  async #measure(): Promise<void> {
-    this.#update({ status: "measuring" });
+  #judgeSeed(index: number, job: SeedJob, verdict: Verdict): void {
+    const run = scripted(job, verdict);
+    const isValid = this.#isFlyIo
+      ? verdict.asMaelstrom?.valid === true
+      : !failsStage(verdict, index + 1);
+    const isFirstFailure = !isValid && this.#result.first === undefined;
+    this.#update({
+      seeds: this.#result.seeds.with(index, {
+        seed: run.seed,
+        status: isValid ? "passed" : "failed",
+      }),
+      ...isFirstFailure && { first: { run, verdict } },
+      // In the calm run, no fault can account for a second reply.
+      ...index === 0 && isValid && { notes: verdict.replyNotes },
+    });
+  }
+
+  #benchmarkJobs(): SeedJob[] {
     const { flags, seeds, limits } = this.stage.benchmark;
-    const jobs = numberedSeeds(this.#hasFewerRuns ? 1 : seeds).map((
-      seed,
-    ) => ({
-      ...this.#jobFor(
-        runWith(flags, this.options.program, `benchmark-${seed}`),
-      ),
-      want: "figures" as const,
+    const { program, isExecutable, stopAtMissedLimit } = this.options;
+    // TypeScript finishes a smaller run in a moment, which gives exact figures.
+    const minMessages = isExecutable || program.endsWith(".wasm")
+      ? 0
+      : MIN_MESSAGE_LIMIT;
+    return numberedSeeds(this.#hasFewerRuns ? 1 : seeds).map((seed) => ({
+      ...this.#jobFor(runWith(flags, program, `benchmark-${seed}`)),
+      want: "figures",
+      ...stopAtMissedLimit && limits && { limits: { ...limits, minMessages } },
     }));
-    const measured = new Map<RunFigures, FailingRun>();
-    for await (const [{ run }, verdict] of this.options.runner.all(jobs)) {
-      if ((verdict.asMaelstrom ?? verdict).valid !== true) {
-        return this.#update({ first: { run, verdict } });
-      }
-      if (verdict.figures === undefined) {
-        throw new Error(`the run with seed ${run.seed} returned no figures`);
-      }
-      measured.set(verdict.figures, { run, verdict });
-    }
+  }
+
+  #judgeBenchmark({ run }: SeedJob, verdict: Verdict): void {
+    const { miss, figures } = verdict;
+    if (miss !== undefined) {
+      const timeLimitSeconds = Math.min(
+        run.timeLimitSeconds,
+        Math.ceil(miss.time / 1000),
+      );
+      const overLimit = { run: { ...run, timeLimitSeconds }, verdict };
+      this.#update({ miss, exceeded: [miss.figure], overLimit });
+    } else if ((verdict.asMaelstrom ?? verdict).valid !== true) {
+      this.#update({ first: { run, verdict } });
+    } else if (figures === undefined) {
+      throw new Error(`the run with seed ${run.seed} returned no figures`);
+    } else this.#measured.set(figures, { run, verdict });
+  }
+
+  #applyLimits(): void {
+    const { limits } = this.stage.benchmark;
+    const measured = this.#measured;
     const figures = worstFigures([...measured.keys()]);
     const exceeded = exceededLimits(figures, limits);
     const name = exceeded.at(-1);
@@ -281,8 +319,11 @@ class StageChecker {
     const { stage, options } = this;
     const { first, notes = [] } = this.#result;
     if (flyIoFlags(stage) === undefined) return;
-    // An aborted run would exceed its limit again.
-    if (first?.verdict.isAborted) return;
+    if (first?.verdict.isAborted) {
+      const note =
+        "fly.io's test was not tried, because this run had to be stopped.";
+      return this.#update({ notes: [...notes, note] });
+    }
     const isStricter = first === undefined
       ? !this.#hasFlyIoLimits()
       : await isStricterThanFlyIo(stage, first.run, options.runner);
@@ -296,7 +337,8 @@ class StageChecker {
     });
     this.#update({ passesOnFlyIo: await test.#passes() });
     const failure = test.#result.first?.verdict;
-    if (!failure?.isAborted) return;
+    // A run without Maelstrom's verdict has reached a limit of the simulator.
+    if (failure === undefined || failure.asMaelstrom !== undefined) return;
     const note = `fly.io's test could not finish. ${failure.explanation[0]}`;
     this.#update({ notes: [...notes, note] });
   }
@@ -305,11 +347,17 @@ class StageChecker {
     const run = this.#isFlyIo
       ? { ...given, asMaelstrom: true }
       : { ...given, ...STAGE_OPTIONS };
-    const { isExecutable, host } = this.options;
-    // The detector abandons a run, which would leave its processes running.
-    return isExecutable
-      ? { run: { ...run, isExecutable, ...host && { host } } }
-      : { run, maxMessages: messageLimit(run) };
+    const { isExecutable, host, args = run.args, env } = this.options;
+    return {
+      run: {
+        ...run,
+        args,
+        env,
+        ...isExecutable && { isExecutable },
+        ...host && { host },
+      },
+      maxMessages: messageLimit(run),
+    };
   }
 
   #update(change: Partial<StageResult>): void {

@@ -4,21 +4,42 @@
  * @module
  */
 import { type Stage } from "@glomers/exercises";
-import { MAX_HOLD, runWith, stageJob } from "./stage_jobs.ts";
+import {
+  EXTREMES,
+  hasBatches,
+  MAX_HOLD,
+  runWith,
+  stageJob,
+} from "./stage_jobs.ts";
 
-/** Describes the runs of a stage's search in one paragraph. */
-export function describeSearch(stage: Stage): string {
+/** Describes the first runs of a stage's search in one paragraph. */
+export function describeSearch(
+  stage: Stage,
+  runs: number = stage.seeds,
+): string {
   const { rate, latencyMs } = runWith(stage.claims, "-", "-");
   const requirement = stageJob(stage, "-", 1).run.availability === "total"
     ? "every request must succeed"
     : "each type of request must succeed at least once";
-  const delays = latencyMs > 0
-    ? ` Messages take up to ${latencyMs} ms on average, and may overtake each other. Some take up to ${MAX_HOLD} ms longer.`
-    : "";
-  return `The first run has a light load and no faults, and ${requirement}. ` +
-    `The others have up to ${rate} requests per second from several clients ` +
-    `per node, but only briefly.${delays} In some runs, a node receives ` +
-    `several messages at once. An uncaught exception fails a run.`;
+  const hasOthers = runs > 1;
+  const isBatched = Array(runs).keys().some((index) =>
+    hasBatches(stage, index + 1)
+  );
+  return [
+    `The ${
+      hasOthers ? "first " : ""
+    }run has a light load and no faults, and ${requirement}.`,
+    hasOthers &&
+    `The others have up to ${rate} requests per second from several clients per node, but only briefly.`,
+    latencyMs > 0 &&
+    (hasOthers
+      ? `Messages take up to ${latencyMs} ms on average, and may overtake each other.`
+      : `Messages take ${latencyMs} ms.`),
+    latencyMs > 0 && runs > EXTREMES &&
+    `Some take up to ${MAX_HOLD} ms longer.`,
+    isBatched && "In some runs, a node receives several messages at once.",
+    "An uncaught exception fails a run.",
+  ].filter(Boolean).join(" ");
 }
 
 /** The message for a learner whose program passes only at fly.io's level. */

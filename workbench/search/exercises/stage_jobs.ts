@@ -119,7 +119,7 @@ export function stageJob(
 }
 
 /** Checks whether the nodes of a run receive several messages at once. */
-function hasBatches({ seeds }: Stage, number: number): boolean {
+export function hasBatches({ seeds }: Stage, number: number): boolean {
   // A stage without drawn runs uses its last one.
   if (seeds <= EXTREMES) return number === EXTREMES;
   return number > EXTREMES && number % BATCH_PERIOD === 1;

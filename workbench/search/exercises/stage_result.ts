@@ -6,6 +6,7 @@
  */
 import { type Explanation } from "@glomers/analysis/explanation";
 import { type Figures } from "@glomers/exercises";
+import { type EarlyMiss } from "../limit_watcher.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
 
@@ -44,6 +45,11 @@ export interface StageResult {
   readonly exceeded: readonly (keyof Figures)[];
   /** The run with the worst value of the last of those figures. */
   readonly overLimit?: FailingRun;
+  /**
+   * The reason why the benchmark ended early. There are no figures then, and the
+   * requests of `overLimit` end soon after the miss.
+   */
+  readonly miss?: EarlyMiss;
 }
 
 /** Returns the highest level that a check has established, if any. */

@@ -55,14 +55,16 @@ function cpuSecondsOfTree(root: number): number {
 }
 
 /**
- * Returns the CPU time of a process and its direct children, which include the
+ * Returns the CPU time of a process and the descendants of its main thread, such as the
  * Python interpreters of its earlier runs.
  */
 function cpuSecondsWithChildren(pid: number): number {
   try {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
-    return [pid, ...children.match(/\d+/g) ?? []]
-      .reduce<number>((sum, id) => sum + (statOf(Number(id))?.seconds ?? 0), 0);
+    return (children.match(/\d+/g) ?? []).map(Number).reduce(
+      (sum, child) => sum + cpuSecondsWithChildren(child),
+      statOf(pid)?.seconds ?? 0,
+    );
   } catch {
     return cpuSecondsOfTree(pid); // not every kernel lists the children
   }

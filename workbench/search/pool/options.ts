@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { type SeedProgress } from "../seed_progress.ts";
+import { type SeedJob } from "../verdict.ts";
 
 export interface SeedPoolOptions {
   /** The number of processes. @default the number of cores */
@@ -27,6 +29,15 @@ export interface SeedPoolOptions {
   readonly storePath?: string;
   /** The CPU time limit of a run, in seconds. */
   readonly timeout: number;
+  /** Whether that limit begins again whenever the run advances. */
+  readonly limitsOnlyStandstill?: boolean;
+  /**
+   * The CPU time that a process may use without waiting, in seconds.
+   * @default the limit of its host
+   */
+  readonly stepSeconds?: number;
+  /** Called with each progress report of a run that is not very short. */
+  readonly onProgress?: (job: SeedJob, reach: SeedProgress) => void;
   /**
    * The host and port on which the only worker waits for a debugger. Its runs
    * then have no time limit.

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { InternalError, RunError } from "@glomers/common";
-import { UnsupportedError } from "@glomers/cluster/errors";
+import { NodeStuck, UnsupportedError } from "@glomers/cluster/errors";
 import { Watchdog } from "@glomers/cluster/system";
 import { warn } from "@glomers/terminal";
 import { inOrder, type SeedRunner } from "../seeds.ts";
@@ -18,6 +18,7 @@ import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 import { performWithFallback } from "./tracer_fallback.ts";
 import { SeedProcess } from "./seed_process.ts";
+import { describeTimeLimit } from "./worker_death.ts";
 import { prepareWorker, type WorkerSetup } from "./worker_setup.ts";
 
 /** The real time after which a loop of a stalled run is reported, in ms. */
@@ -66,6 +67,18 @@ export class SeedPool implements SeedRunner {
   /** Whether a run of the Python host had to be repeated on the tracer. */
   get hasTracedPython(): boolean {
     return this.#hasTracedPython;
+  }
+
+  /** Starts some workers before the first job, while the program is built. */
+  async warmUp(workers: number): Promise<void> {
+    const setup = await this.#setup;
+    while (
+      !this.#closed && this.#processes.size < Math.min(workers, this.size)
+    ) {
+      const process = this.#start(setup);
+      this.#processes.add(process);
+      this.#idle.push(process);
+    }
   }
 
   /**
@@ -172,6 +185,7 @@ export class SeedPool implements SeedRunner {
       throw new InternalError(verdict.internalError);
     }
     if ("unusable" in verdict) {
+      if (verdict.isStuck) throw new NodeStuck(verdict.unusable);
       throw verdict.isUnsupported
         ? new UnsupportedError(verdict.unusable)
         : new UnusableProgram(verdict.unusable);
@@ -199,16 +213,19 @@ export class SeedPool implements SeedRunner {
       logNetSend: false,
       logNetRecv: false,
     };
-    const { loop } = await this.runAlone({
+    const replay = await this.runAlone({
       run: quietRun,
       faultPlan,
       exploration,
       loopLimit,
     });
-    if (loop === undefined) return verdict;
+    const { loop } = replay;
+    // Unlike the first run, the replay knows which node is running.
+    if (loop === undefined) return replay.hasStalled ? replay : verdict;
     const { file, line } = loop.position;
-    const text =
-      `The run did not end within ${timeout} s. In a replay, ${loop.message}`;
+    const text = `${
+      describeTimeLimit(this.options)
+    } In a replay, ${loop.message}`;
     const location = file && line ? { file, line } : undefined;
     return {
       ...verdict,

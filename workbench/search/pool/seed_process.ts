@@ -22,6 +22,7 @@ import { WorkerLog } from "./worker_log.ts";
 import { type ProgramImports } from "./dependencies.ts";
 import { reportLibraryCopy } from "./library_copy.ts";
 import { type SeedPoolOptions } from "./options.ts";
+import { RunDeadline } from "./run_deadline.ts";
 import { verdictOfDeath } from "./worker_death.ts";
 import { type WorkerSetup } from "./worker_setup.ts";
 
@@ -93,25 +94,21 @@ export class SeedProcess {
   }
 
   /**
-   * Reads the worker's progress reports until its verdict arrives. In the
-   * result, `value` is the line that contains the verdict, or undefined if the
-   * worker exited without sending a verdict.
+   * Reads the worker's progress reports until its verdict arrives. Returns the
+   * line that contains the verdict, or undefined if the worker has exited.
    */
-  async #answer(): Promise<
-    { value?: string; reach?: SeedProgress; silence: number }
-  > {
+  async #answer(
+    job: SeedJob,
+    deadline: RunDeadline,
+  ): Promise<string | undefined> {
     const began = performance.now();
-    let reportedAt = began;
-    let reach: SeedProgress | undefined;
     for (;;) {
       const { value } = await this.#lines.next();
-      const now = performance.now();
-      if (!value?.startsWith('{"reach":')) {
-        return { value, reach, silence: (now - reportedAt) / (now - began) };
-      }
-      reach = JSON.parse(value).reach;
-      reportedAt = now;
-      const notice = reach && trafficNotice(reach, now - began);
+      if (!value?.startsWith('{"reach":')) return value;
+      const reach: SeedProgress = JSON.parse(value).reach;
+      deadline.report(reach);
+      this.options.onProgress?.(job, reach);
+      const notice = trafficNotice(reach, performance.now() - began);
       if (notice !== undefined && !SeedProcess.#hasNoticedTraffic) {
         SeedProcess.#hasNoticedTraffic = true;
         warn(notice);
@@ -132,14 +129,17 @@ export class SeedProcess {
       : undefined;
     // The worker's startup does not count toward the time limit.
     const greeting = await (this.#ready ??= this.#lines.next());
-    const { timeout, inspect } = this.options;
+    const { timeout, limitsOnlyStandstill, stepSeconds } = this.options;
     let hasTimedOut = false;
-    const cancelTimeout = inspect
-      ? undefined
-      : afterCpuTime(this.#process.pid, timeout, () => {
-        hasTimedOut = true;
-        this.kill();
-      });
+    const deadline = new RunDeadline(
+      job.run,
+      this.options,
+      (seconds) =>
+        afterCpuTime(this.#process.pid, seconds, () => {
+          hasTimedOut = true;
+          this.kill();
+        }),
+    );
     let hasFlooded = false;
     this.#log.limit(consoleLimitOf(job), () => {
       hasFlooded = true;
@@ -149,12 +149,18 @@ export class SeedProcess {
     const copy = copies.get(job.run.program);
     if (copy !== undefined) reportLibraryCopy(copy);
     const imports: ProgramImports = { aliases, nodeFile: copy?.nodeFile };
-    const send = new TextEncoder().encode(
-      `${JSON.stringify({ ...this.#withBuilt(job), imports, interpreter })}\n`,
-    );
+    const request = {
+      ...this.#withBuilt(job),
+      imports,
+      interpreter,
+      limitsOnlyStandstill,
+      stepSeconds,
+    };
+    const send = new TextEncoder().encode(`${JSON.stringify(request)}\n`);
     this.#writer.write(send).catch(() => {}); // an exit is detected below
-    const { value, reach, silence } = await this.#answer();
-    cancelTimeout?.();
+    const value = await this.#answer(job, deadline);
+    const { reach, silence } = deadline;
+    deadline.cancel();
     await this.#log.caughtUp();
     if (value !== undefined && !hasFlooded) {
       try {
@@ -184,6 +190,7 @@ export class SeedProcess {
       hasFlooded,
       hasTimedOut,
       timeout,
+      limitsOnlyStandstill,
       reach,
       silence,
     });

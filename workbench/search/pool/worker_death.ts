@@ -12,10 +12,21 @@ import {
   wasMakingProgress,
 } from "../seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
+import { type SeedPoolOptions } from "./options.ts";
 import { MAX_HEAP } from "./worker_flags.ts";
 
+type TimeLimit = Pick<SeedPoolOptions, "timeout" | "limitsOnlyStandstill">;
+
+/** Returns the sentence that says which time limit a run has reached. */
+export const describeTimeLimit = (
+  { timeout, limitsOnlyStandstill }: TimeLimit,
+): string =>
+  limitsOnlyStandstill
+    ? `The run made almost no progress in ${timeout} s of CPU time.`
+    : `The run did not end within ${timeout} s.`;
+
 /** The circumstances in which a worker ended. */
-export interface WorkerDeath {
+export interface WorkerDeath extends TimeLimit {
   readonly status: Deno.CommandStatus;
   /** The end of the worker's stderr. */
   readonly tail: string;
@@ -25,8 +36,6 @@ export interface WorkerDeath {
   /** Whether the worker was killed because it exceeded the log limit. */
   readonly hasFlooded: boolean;
   readonly hasTimedOut: boolean;
-  /** The CPU time limit, in seconds. */
-  readonly timeout: number;
   /** The worker's last progress report. */
   readonly reach: SeedProgress | undefined;
   /** The fraction of the run's real time that followed that report. */
@@ -39,7 +48,7 @@ export function verdictOfDeath(
   death: WorkerDeath,
 ): WorkerAnswer {
   const { hasFlooded, hasTimedOut, reach, silence } = death;
-  const cause = describeCause(death);
+  const cause = describeCause(death, job.run.program.endsWith(".wasm"));
   if (!death.wasReady) return { internalError: cause };
   // The tracer and the WASI host are slower than a real machine, and a traced
   // program runs outside the worker, so it cannot crash the worker.
@@ -70,19 +79,20 @@ export function verdictOfDeath(
   };
 }
 
-function describeCause(death: WorkerDeath): string {
-  const { status: { code, signal }, tail, timeout, reach, silence } = death;
+function describeCause(death: WorkerDeath, isModule: boolean): string {
+  const { status: { code, signal }, tail, reach, silence } = death;
   if (death.hasFlooded) {
     return `The program's console output exceeded the log limit. ${LOG_LIMIT}`;
   }
   if (death.isOutOfMemory) {
     return `The run ran out of memory: its limit is ${MAX_HEAP} MB for all ` +
-      "nodes together. Look for a collection that grows without bound, or " +
-      "use a shorter --time-limit.";
+      "nodes together. Look for a collection that grows without bound" +
+      // A stage sets the length of its runs.
+      (death.limitsOnlyStandstill ? "." : ", or use a shorter --time-limit.");
   }
   if (death.hasTimedOut) {
-    return `The run did not end within ${timeout} s. ${
-      explainTimeout(reach, silence)
+    return `${describeTimeLimit(death)} ${
+      explainTimeout(reach, silence, isModule)
     }`;
   }
   return `The worker process exited unexpectedly (${

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { toggle, UsageError } from "@glomers/flags";
+import { number, optional, toggle, UsageError } from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
 import { RunError } from "@glomers/common";
-import { UnsupportedError } from "@glomers/cluster/errors";
+import { NodeStuck, UnsupportedError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
 import { type Stage } from "@glomers/exercises";
 import {
@@ -15,24 +15,25 @@ import {
   FLY_IO_CREDIT,
   flyIoFlags,
   type Level,
+  seedCount,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
-import { buildForRaces } from "../../project/build_for_races.ts";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
+import {
+  type NodeTarget,
+  relativePathNotes,
+} from "../../project/node_target.ts";
 import { type Project } from "../../project/project.ts";
 import { type SourceWatcher } from "../../project/source_watcher.ts";
 import { shrinkFlags } from "../../shrink_flags.ts";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
-import { checkRaces, describeRacesWithoutBurst } from "./race_check.ts";
+import { describeRacesWithoutBurst, RaceCheck } from "./race_check.ts";
 import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type SelectedStage } from "./select_stage.ts";
-import {
-  checkBySimulation,
-  type PooledSettings,
-  StagePools,
-} from "./simulated_check.ts";
+import { checkBySimulation, type PooledSettings } from "./simulated_check.ts";
+import { StagePools, STANDSTILL_SECONDS } from "./stage_pools.ts";
 import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
 
 /** The flags of every command that checks a stage. */
@@ -42,6 +43,16 @@ export const attemptFlags = {
     formerName: "as-maelstrom",
   },
   "real-time": toggle("run real processes instead of simulating seeds"),
+  "all-seeds": toggle(
+    "simulate every seed of the stage, not only those of the short check",
+  ),
+  "seed-timeout": optional(number("count", {
+    value: "S",
+    help:
+      "CPU time for which a run may stand still before its node counts as stuck, in seconds",
+    default: STANDSTILL_SECONDS,
+    defaultText: `${STANDSTILL_SECONDS}, or 5 for one thread of a process`,
+  })),
   "verbose": toggle("print every finding of a failed run, with its details"),
   ...jobsFlags,
   ...shrinkFlags,
@@ -54,6 +65,8 @@ export const attemptFlags = {
 export interface AttemptOptions extends CheckSettings {
   /** Whether to skip the simulator even if it is available. */
   readonly realTime: boolean;
+  /** Whether a process gets as many runs as a TypeScript program. */
+  readonly allSeeds: boolean;
   /** The watcher that must not mistake the output of a build for a save. */
   readonly watcher?: SourceWatcher;
 }
@@ -70,6 +83,10 @@ export interface AttemptResult {
   readonly isBroken?: boolean;
   /** Whether this machine cannot simulate the program. */
   readonly isUnchecked?: boolean;
+  /** Whether the node passed, but only some of the seeds were simulated. */
+  readonly isShort?: boolean;
+  /** Whether a node never waited. */
+  readonly isStuck?: boolean;
   /** Whether the check for races was incomplete. */
   readonly skippedRaces?: boolean;
 }
@@ -84,7 +101,8 @@ export function hasPassed(
 
 /**
  * Checks a stage, saves the result, and prints what to do next. After a pass,
- * the next unsolved stage becomes the project's current stage.
+ * the next unsolved stage becomes the project's current stage. In `watch`, a
+ * short check is followed by the full one.
  *
  * @returns the command's exit code
  */
@@ -101,6 +119,26 @@ export async function attemptStage(
   }
   project.current = stage.id;
   const outcome = await buildAndCheck(project, selection, options);
+  const code = conclude(project, stage, outcome, options);
+  if (!outcome.isShort || options.watcher === undefined) return code;
+  inform(
+    `\nUntil you save a file, stage ${stage.id} is checked with all seeds.\n`,
+  );
+  const full = await buildAndCheck(project, selection, {
+    ...options,
+    allSeeds: true,
+  });
+  project.current = stage.id;
+  return conclude(project, stage, full, options);
+}
+
+/** Saves an outcome, prints what to do next, and returns the exit code. */
+function conclude(
+  project: Project,
+  stage: Stage,
+  outcome: AttemptResult,
+  options: AttemptOptions,
+): number {
   const passed = hasPassed(outcome, options);
   if (outcome.isUnchecked) return 2;
   const isWeaker = outcome.realTime || outcome.skippedRaces;
@@ -162,74 +200,97 @@ export async function buildAndCheck(
   selection: SelectedStage,
   options: AttemptOptions,
 ): Promise<AttemptResult> {
-  const { exercise, stage } = selection;
-  const source = project.sourceOf(exercise.id);
-  inform(`${formatTitle(stage)} (${source})`);
-  const build = () => buildNode(project, exercise.id, options.signal);
-  const program = await (options.watcher?.build(build) ?? build());
-  const outcome = program === undefined
+  const { stage } = selection;
+  const { allSeeds, realTime, watcher, signal } = options;
+  if (allSeeds && realTime) {
+    throw new UsageError(
+      "--all-seeds cannot be used with --real-time, which simulates no seeds",
+    );
+  }
+  const target = project.targetOf(stage.id);
+  const { language, args, env } = target;
+  if (target.origin !== "blank") {
+    inform(`${formatTitle(stage)} (${target.title})`);
+  }
+  await using pools = new StagePools(options);
+  // The build of a script is quick, and may change the PATH that workers inherit.
+  if (target.program !== target.source && !realTime) await pools.warmUp();
+  const build = () => buildNode(project, stage.id, signal);
+  const program =
+    await (watcher && target.build ? watcher.build(build) : build());
+  const hasFewerRuns = language.isTraced && !allSeeds;
+  const outcome: AttemptResult = program === undefined
     ? { isBroken: true }
-    : await check(project, selection, program, {
+    : await check(stage, { ...target, program }, {
       ...options,
-      rebuild: buildCommand(project, exercise.id),
+      pools,
+      hasFewerRuns,
+      invocation: { args, env },
+      rebuild: buildCommand(project, target),
     });
+  const runs = seedCount(stage, hasFewerRuns);
+  const isShort = outcome.level === "strict" && !realTime && runs < stage.seeds;
+  if (isShort) {
+    const purpose =
+      `This was a short check, with ${runs} of the stage's ${stage.seeds} runs. To find rarer bugs`;
+    inform(`\n${formatSuggestions([[`${stage.id} --all-seeds`, purpose]])}`);
+  }
+  if (outcome.level === undefined) {
+    for (const note of relativePathNotes(project.root, args)) {
+      inform(`\n${wrap(note)}`);
+    }
+  }
   inform(`\n${formatOutcome(stage, outcome, options)}`);
-  return outcome;
+  return { ...outcome, isShort };
 }
 
 /** Checks the stage's runs, and then the races of a node that passed them. */
 async function check(
-  project: Project,
-  selection: SelectedStage,
-  node: string,
-  given: AttemptOptions,
+  stage: Stage,
+  target: NodeTarget,
+  options: AttemptOptions & PooledSettings,
 ): Promise<AttemptResult> {
-  const { exercise, stage } = selection;
-  await using pools = new StagePools(stage, given);
-  const options = { ...given, pools, hasFewerRuns: project.language.isTraced };
-  const outcome = await checkRuns(project, selection, node, options);
+  await using races = new RaceCheck(stage, target, options);
+  const outcome = await checkRuns(stage, target, {
+    ...options,
+    onProgress: races.follow,
+  });
   if (outcome.level !== "strict") return outcome;
-  const { language } = project;
+  const { language } = target;
   if (language.races === undefined) {
     const note = describeRacesWithoutBurst(
       language,
-      node,
+      target.program,
       options.realTime,
-      pools.hasTracedPython,
+      options.pools.hasTracedPython,
     );
     if (note !== undefined) inform(`\n${wrap(note)}`);
     return outcome;
   }
-  const { program, warning, hasDetector } = await buildForRaces(
-    project,
-    exercise.id,
-    options.signal,
-    outcome.isModule,
-  );
-  options.signal.throwIfAborted();
-  if (warning) inform(`\n${warning}`);
-  const passed = !program ||
-    await checkRaces(stage, program, options, hasDetector);
+  const passed = await races.finish(outcome.isModule);
   if (passed === false) return {};
-  return { ...outcome, skippedRaces: passed !== true || warning !== undefined };
+  return { ...outcome, skippedRaces: passed !== true };
 }
 
 async function checkRuns(
-  project: Project,
-  selection: SelectedStage,
-  program: string,
+  stage: Stage,
+  target: NodeTarget,
   options: AttemptOptions & PooledSettings,
 ): Promise<AttemptResult> {
   if (options.realTime) {
-    const level = await checkInRealTime(selection.stage, program, options);
+    const level = await checkInRealTime(stage, target.program, options);
     return { level, realTime: true };
   }
   try {
-    return await simulate(project, selection, program, options);
+    return await simulate(stage, target, options);
   } catch (error) {
     if (!(error instanceof RunError)) throw error;
     inform(`\n${error.message}`);
-    return { isBroken: true, isUnchecked: error instanceof UnsupportedError };
+    return {
+      isBroken: true,
+      isUnchecked: error instanceof UnsupportedError,
+      isStuck: error instanceof NodeStuck,
+    };
   }
 }
 
@@ -240,27 +301,27 @@ async function checkRuns(
  * @throws {RunError} if the program cannot run at all
  */
 async function simulate(
-  project: Project,
-  { exercise, stage }: SelectedStage,
-  program: string,
+  stage: Stage,
+  target: NodeTarget,
   settings: PooledSettings,
 ): Promise<AttemptResult> {
-  const { isTraced, wasi } = project.language;
+  const { program, language: { isTraced, wasi } } = target;
   try {
     const level = await checkBySimulation(stage, program, isTraced, settings);
     return { level };
   } catch (error) {
     if (!(error instanceof UnsupportedError) || wasi === undefined) throw error;
-    // The later sentences advise users of `simulate`.
-    inform(wrap(error.message.split(/(?<=\.)\s/)[0]));
+    if (error instanceof NodeStuck) throw error;
+    inform(error.message);
   }
   inform("The node will be simulated as WebAssembly, with the same runs.");
-  const module = buildModule(project, wasi, exercise.id);
+  const module = buildModule(target, wasi);
   // Only a check builds the module.
   const rebuild = `check stage ${stage.id} again`;
   const level = await checkBySimulation(stage, module, false, {
     ...settings,
     rebuild,
+    onProgress: undefined,
   });
   return { level, isModule: true };
 }
@@ -272,6 +333,9 @@ function formatOutcome(
 ): string {
   if (outcome.isUnchecked) {
     return `Stage ${stage.id} was not checked, for the reason above.\n` +
+      (outcome.isStuck
+        ? "If the node is only slow, raise --seed-timeout.\n"
+        : "") +
       `For a weaker check that records no pass: ${
         calledAs(`${stage.id} --real-time`)
       }`;

@@ -8,6 +8,7 @@ import { basename, join, relative } from "node:path";
 import { formatFindings } from "@glomers/checkers/findings";
 import { indent, inform } from "@glomers/terminal";
 import { notesOf, notesToPrint, type TestResult } from "@glomers/cluster";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { ReportQueue } from "../../report_queue.ts";
 import { type ShrinkLimits } from "../../shrink_flags.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
@@ -29,6 +30,10 @@ export interface CheckSettings extends ShrinkLimits {
   readonly verbose: boolean;
   /** Whether to run only fly.io's test. */
   readonly flyIoOnly: boolean;
+  /** The CPU time for which a run may stand still, in seconds. */
+  readonly seedTimeout?: number;
+  /** The arguments and the environment of the node. */
+  readonly invocation?: Pick<SimulatedRun, "args" | "env">;
   readonly signal: AbortSignal;
   /** How to rebuild the node, because a replay does not. */
   readonly rebuild?: string;

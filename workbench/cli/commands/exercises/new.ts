@@ -3,14 +3,15 @@
  *
  * @module
  */
-import { readdirSync, statSync } from "node:fs";
-import { normalize, relative, resolve } from "node:path";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join, normalize, relative, resolve } from "node:path";
 import { didYouMean, pathArgument, quoted, UsageError } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
 import { inform, warn } from "@glomers/terminal";
 import {
   Arguments,
+  calledAs,
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
@@ -21,19 +22,22 @@ import {
   type Language,
   languages,
 } from "../../project/languages.ts";
+import { PROJECT_FILE } from "../../project/find_project.ts";
+import { blankEntries } from "../../project/program_entries.ts";
+import { Project } from "../../project/project.ts";
 import { archiveInstallation } from "../../project/workflow.ts";
 import { allStages } from "./select_stage.ts";
 
 const syntax: Command = {
   name: "new",
   synopsis: "LANGUAGE DIR",
-  examples: ["python my-glomers", "other my-glomers"],
+  examples: ["python my-glomers", "other ."],
   positionalNames: languages.map(({ id }) => id),
   description: "Creates a project in which you solve the challenges " +
     "yourself. It has a node library, an unsolved starter for each challenge " +
     `and a CI workflow. LANGUAGE is ${formatLanguages()}. With other, you can ` +
-    "use any language, and the project has no library. DIR must be a new " +
-    "or empty folder.",
+    "use any language, and the project has no library. If DIR already has your " +
+    "solutions, use go, rust or other, which then add only `glomers.json`.",
   flags: {},
   takesPositionals: true,
 };
@@ -53,7 +57,10 @@ function run(args: readonly string[]): number {
   const folder = normalize(words[1]);
   const root = resolve(folder);
   try {
-    requireEmpty(folder);
+    if (hasFiles(folder)) {
+      adopt(language, folder);
+      return 0;
+    }
     createProject(root, language);
   } catch (error) {
     if (error instanceof UsageError) throw error;
@@ -79,13 +86,72 @@ function languageNamed(name: string): Language {
   );
 }
 
-/** @throws {UsageError} if the path is a file or a folder that has content */
-function requireEmpty(folder: string): void {
+/** @throws {UsageError} if the path is a file */
+function hasFiles(folder: string): boolean {
   const stats = statSync(folder, { throwIfNoEntry: false });
-  if (stats === undefined) return;
-  if (stats.isDirectory() && readdirSync(folder).length === 0) return;
-  const problem = stats.isDirectory() ? "is not empty" : "is a file";
-  throw new UsageError(`${folder} ${problem}; name a new or empty folder`);
+  if (stats === undefined) return false;
+  if (stats.isDirectory()) return readdirSync(folder).length > 0;
+  throw new UsageError(`${folder} is a file; name a folder`);
+}
+
+/** The examples of entries, for the languages that can adopt a folder. */
+const ENTRY_HELP: Readonly<Partial<Record<Language["id"], readonly string[]>>> =
+  {
+    other: [
+      '  "echo": { "program": "echo/node", "build": "make -C echo" },',
+      '  "3c": { "program": "java", "args": ["-jar", "{root}/3c/node.jar"] }',
+      "",
+      "Nodes start in a temporary folder, so begin a path in an argument with {root}.",
+      'For Go or Rust, set "language" to "go" or "rust", and name a "package" or a',
+      '"binary" instead of a "program". The checks then look for races too.',
+    ],
+    go: [
+      '  "echo": { "package": "maelstrom-echo" },',
+      '  "3e": { "package": "broadcast/efficient", "args": ["-batch", "100"] }',
+      "",
+      "A package is the folder of a main package, or its only file.",
+    ],
+    rust: [
+      '  "echo": { "binary": "echo" },',
+      '  "3e": { "package": "broadcast", "binary": "efficient", "args": ["100"] }',
+      "",
+      "A package is the folder of the Cargo.toml, if that is not this folder.",
+    ],
+  };
+
+/**
+ * Makes a project of a folder that already has solutions.
+ *
+ * @throws {UsageError} if it is a project, or if the language needs its starters
+ */
+function adopt(language: Language, folder: string): void {
+  const file = join(folder, PROJECT_FILE);
+  if (existsSync(file)) {
+    throw new UsageError(
+      `${folder} is not empty, and is already a project; edit ${file}, or name another folder`,
+    );
+  }
+  const examples = ENTRY_HELP[language.id];
+  const argument = quoted([pathArgument(folder)]);
+  if (examples === undefined) {
+    throw new UsageError(
+      `${folder} is not empty; name a new or empty folder. To check the ` +
+        `solutions that it already has, run: ${
+          calledAs("new")
+        } other ${argument}`,
+    );
+  }
+  Project.initialize(resolve(folder), language, blankEntries(language));
+  inform([
+    `The folder already has files, so only ${file} was added, without starters.`,
+    "",
+    'Fill in its "programs". An entry applies to a challenge or to a single stage:',
+    ...examples,
+    "",
+    "Then list the stages and their programs:",
+    ...relative("", folder) === "" ? [] : [`  cd ${argument}`],
+    `  ${calledFrom(resolve(folder))} status`,
+  ].join("\n"));
 }
 
 function formatWelcome(language: Language, folder: string): string {

@@ -7,15 +7,20 @@
 import { type Validity } from "@glomers/checkers/history";
 import { type Stage } from "@glomers/exercises";
 import { UnsupportedError } from "@glomers/cluster/errors";
-import { burstFlags } from "@glomers/search/exercises";
+import { burstFlags, type StageResult } from "@glomers/search/exercises";
+import { type FailingRun } from "@glomers/search";
 import { inform } from "@glomers/terminal";
+import { buildForRaces } from "../../project/build_for_races.ts";
 import { type Language } from "../../project/languages.ts";
+import { type NodeTarget } from "../../project/node_target.ts";
+import { type RaceProgram } from "../../project/races/race_build.ts";
 import { burstInRealTime } from "./real_time_check.ts";
 import {
-  hostOf,
+  judgeBurst,
   type PooledSettings,
   simulateBurst,
 } from "./simulated_check.ts";
+import { hostOf } from "./stage_pools.ts";
 import { wrap } from "./stage_text.ts";
 
 const HINT = "In this run, many handlers overlapped, and threads paused " +
@@ -51,37 +56,93 @@ function describePass(isSimulated: boolean, hasDetector?: boolean): string {
     (hasDetector ? " Go's race detector was on." : "");
 }
 
-/**
- * Runs the burst, in the simulator if possible, and prints the result.
- *
- * @returns whether the node passed, or "unknown" if the run decided nothing
- */
-export async function checkRaces(
-  stage: Stage,
-  program: string,
-  options: PooledSettings & { readonly realTime: boolean },
-  hasDetector?: boolean,
-): Promise<Validity> {
-  inform("\nChecking for races between threads");
-  const flags = burstFlags(stage);
-  // Only a check builds this program.
-  const settings = { ...options, rebuild: `check stage ${stage.id} again` };
-  let passed: Validity | undefined;
-  try {
-    if (!options.realTime) {
-      passed = await simulateBurst(flags, program, settings);
+/** A build for races, with its simulated burst or the reason why it has none. */
+interface Prepared extends RaceProgram {
+  readonly burst?: FailingRun | UnsupportedError;
+}
+
+/** The check for races, which runs beside the stage's other runs. */
+export class RaceCheck implements AsyncDisposable {
+  readonly #unneeded = new AbortController();
+  #early: Promise<Prepared> | undefined;
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly target: NodeTarget,
+    private readonly settings: PooledSettings & { readonly realTime: boolean },
+  ) {}
+
+  /** Begins once an executable has passed a seed, and stops if it fails one. */
+  readonly follow = ({ seeds, first, exceeded }: StageResult): void => {
+    if (first !== undefined || exceeded.length > 0) {
+      return this.#unneeded.abort();
     }
-  } catch (error) {
-    if (!(error instanceof UnsupportedError)) throw error;
-    if (program.endsWith(".wasm")) {
-      inform(error.message);
-      return "unknown";
+    const { flyIoOnly, signal } = this.settings;
+    if (this.#early || flyIoOnly || seeds[0].status !== "passed") return;
+    this.#early = this.#prepare(
+      AbortSignal.any([signal, this.#unneeded.signal]),
+    );
+    this.#early.catch(() => {}); // `finish` rethrows the error
+  };
+
+  /**
+   * Waits for the burst, and prints the result.
+   *
+   * @param isModule whether the other runs had to use WebAssembly
+   * @returns whether the node passed, or "unknown" if the check was incomplete
+   */
+  async finish(isModule: boolean = false): Promise<Validity> {
+    const { signal } = this.settings;
+    if (isModule) await this[Symbol.asyncDispose]();
+    inform("\nChecking for races between threads");
+    const { program, warning, hasDetector, burst } =
+      await (this.#early ?? this.#prepare(signal, isModule));
+    signal.throwIfAborted();
+    if (warning) inform(warning);
+    if (program === undefined) return "unknown";
+    const isRefused = burst instanceof UnsupportedError;
+    if (isRefused) {
+      inform(burst.message);
+      if (program.endsWith(".wasm")) return "unknown";
+      inform("For that reason, this check runs in real time.");
+    }
+    // Only a check builds this program.
+    const settings = {
+      ...this.settings,
+      rebuild: `check stage ${this.stage.id} again`,
+    };
+    const isSimulated = burst !== undefined && !isRefused;
+    const passed = isSimulated
+      ? await judgeBurst(burst, settings)
+      : await burstInRealTime(burstFlags(this.stage), program, settings);
+    if (passed === "unknown") inform("The run was inconclusive. Try again.");
+    else if (passed) inform(wrap(describePass(isSimulated, hasDetector)));
+    else inform(`\n${wrap(HINT)}`);
+    return passed && warning ? "unknown" : passed;
+  }
+
+  async #prepare(signal: AbortSignal, asModule?: boolean): Promise<Prepared> {
+    const { stage, target, settings } = this;
+    const built = await buildForRaces(target, signal, asModule);
+    signal.throwIfAborted();
+    if (built.program === undefined || settings.realTime) return built;
+    try {
+      const burst = await simulateBurst(
+        burstFlags(stage),
+        built.program,
+        settings,
+      );
+      return { ...built, burst };
+    } catch (error) {
+      if (!(error instanceof UnsupportedError)) throw error;
+      return { ...built, burst: error };
     }
   }
-  const isSimulated = passed !== undefined;
-  passed ??= await burstInRealTime(flags, program, settings);
-  if (passed === "unknown") inform("The run was inconclusive. Try again.");
-  else if (passed) inform(wrap(describePass(isSimulated, hasDetector)));
-  else inform(`\n${wrap(HINT)}`);
-  return passed;
+
+  /** Ends a build that is still running. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#unneeded.abort();
+    await Promise.allSettled([this.#early]);
+    this.#early = undefined;
+  }
 }

@@ -39,6 +39,15 @@ interface RepeatableResult extends TestResult {
 const MAY_NOT_REPEAT =
   "This failure was found in real time, so it may not repeat.";
 
+const testOf = (
+  flags: string,
+  program: string,
+  { invocation }: CheckSettings,
+): TestOptions => ({
+  ...parseTestOptions([...flags.split(" "), "--bin", program]),
+  ...invocation,
+});
+
 /**
  * Runs the extremes of a stage's claims, and its benchmark if the stage has
  * limits. Returns the level that passed, if any.
@@ -72,7 +81,7 @@ export async function burstInRealTime(
   settings: CheckSettings,
 ): Promise<Validity> {
   const options: TestOptions = {
-    ...parseTestOptions([...flags.split(" "), "--bin", program]),
+    ...testOf(flags, program, settings),
     // A timeout on a busy machine is not a race.
     availability: undefined,
   };
@@ -95,8 +104,11 @@ async function runFlyIoTest(
 ): Promise<Level | undefined> {
   const flags = flyIoFlags(stage);
   if (flags === undefined) return undefined;
-  const args = `${flags} --show-maelstrom-verdict --seed fly-1`.split(" ");
-  const options = parseTestOptions([...args, "--bin", program]);
+  const options = testOf(
+    `${flags} --show-maelstrom-verdict --seed fly-1`,
+    program,
+    settings,
+  );
   inform(
     `\nRunning fly.io's test in real time for ${options.timeLimitSeconds} s`,
   );
@@ -142,12 +154,7 @@ async function runOnce(
   settings: CheckSettings,
 ): Promise<RepeatableResult> {
   const options = withWorstCase(
-    parseTestOptions([
-      ...flags.split(" "),
-      "--fail-on-exception",
-      "--bin",
-      program,
-    ]),
+    testOf(`${flags} --fail-on-exception`, program, settings),
   );
   const faults = options.faultScript ? "long partitions" : "no faults";
   inform(

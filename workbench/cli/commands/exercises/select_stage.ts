@@ -36,14 +36,18 @@ export function currentStage(project: Project): SelectedStage {
 /**
  * Returns the first stage that has not been passed. The search starts after the
  * given stage and then continues with any stages that the learner skipped.
+ * Stages without a program come last.
  */
 export function nextUnsolved(
   project: Project,
   after?: Stage,
 ): SelectedStage | undefined {
   const start = allStages.findIndex(({ stage }) => stage.id === after?.id) + 1;
-  return [...allStages.slice(start), ...allStages.slice(0, start)]
-    .find(({ stage }) => project.levelOf(stage.id) === undefined);
+  const unsolved = [...allStages.slice(start), ...allStages.slice(0, start)]
+    .filter(({ stage }) => project.levelOf(stage.id) === undefined);
+  return unsolved.find(({ stage }) =>
+    project.hasProgram(project.targetOf(stage.id))
+  ) ?? unsolved.at(0);
 }
 
 /**

@@ -24,9 +24,9 @@ import {
   ignoringLimits,
   NOT_DETERMINISTIC,
   REPLAY_DIFFERS,
-  SeedPool,
+  type SeedPool,
 } from "@glomers/search/pool";
-import { type SeedRunner } from "@glomers/search";
+import { type FailingRun, inOrder, type Seeds } from "@glomers/search";
 import { sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
@@ -36,82 +36,25 @@ import {
 } from "../../investigate.ts";
 import { type PoolOpener, replayIntoStore } from "../../store_failure.ts";
 import { row } from "../../terminal/summary.ts";
-import { checkExecutable } from "../simulate/check_executable.ts";
-import { hostFields } from "../simulate/choose_host.ts";
-import { SEED_TIMEOUT } from "../simulate/options.ts";
-import { requireTracer } from "../simulate/prepare_program.ts";
 import {
   type CheckSettings,
   printFailedRun,
   SOURCE_CHANGED,
 } from "./failed_run.ts";
 import { explainMissedLimits } from "./missed_limits.ts";
+import { hostOf, type StagePools } from "./stage_pools.ts";
 import { StageProgress } from "./stage_progress.ts";
-import { formatFigures } from "./stage_text.ts";
+import { formatFigures, formatMiss } from "./stage_text.ts";
 
-/**
- * The CPU time limit of a run, in seconds, in a stage without a large
- * benchmark. It bounds the wait for the diagnosis of a message storm.
- */
-const SMALL_RUN_TIMEOUT = 20;
-
-/** Returns the host that simulates a program, unless it is the default one. */
-export const hostOf = (
-  program: string,
-  isExecutable: boolean,
-): SimulatedRun["host"] =>
-  isExecutable ? hostFields({ program }, "process").host : undefined;
-
-/** The worker processes of one check, which all of its executables share. */
-export class StagePools implements AsyncDisposable {
-  /** The pools, by program. All executables have the key "". */
-  readonly #pools = new Map<string, SeedPool>();
-
-  constructor(
-    private readonly stage: Stage,
-    private readonly settings: CheckSettings,
-  ) {}
-
-  /** Whether a run of the Python host had to be repeated on the tracer. */
-  get hasTracedPython(): boolean {
-    return this.#pools.values().some((pool) => pool.hasTracedPython);
-  }
-
-  /** Returns the pool for a program, and a function that opens more like it. */
-  open(
-    program: string,
-    isExecutable: boolean,
-  ): { pool: SeedRunner; openPool: PoolOpener } {
-    const { stage, settings } = this;
-    if (hostOf(program, isExecutable) === "python") checkExecutable(program);
-    else if (isExecutable) requireTracer(program);
-    const openPool = (overrides?: Parameters<PoolOpener>[0]) =>
-      new SeedPool({
-        size: settings.jobs,
-        programs: isExecutable ? [] : [program],
-        tracesExecutables: isExecutable,
-        timeout: stage.benchmark.limits || settings.flyIoOnly
-          ? SEED_TIMEOUT
-          : SMALL_RUN_TIMEOUT,
-        signal: settings.signal,
-        ...overrides,
-      });
-    const pool = this.#pools.getOrInsertComputed(
-      isExecutable ? "" : program,
-      () => openPool(),
-    );
-    return { pool, openPool };
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const pool of this.#pools.values()) await pool[Symbol.asyncDispose]();
-  }
-}
+/** The number of runs per worker that may be queued for an executable. */
+const QUEUED_RUNS = 8;
 
 export interface PooledSettings extends CheckSettings {
   readonly pools: StagePools;
   /** Whether the project's language gets the fewer runs of an executable. */
   readonly hasFewerRuns: boolean;
+  /** Called whenever the result changes. */
+  readonly onProgress?: (result: StageResult) => void;
 }
 
 /**
@@ -135,22 +78,35 @@ export async function checkBySimulation(
     openPool,
     settings,
   );
-  const { figures, exceeded, overLimit } = result;
-  if (figures !== undefined) {
+  const { figures, exceeded, overLimit, miss } = result;
+  const performance = miss
+    ? formatMiss(stage, miss)
+    : figures && formatFigures(stage, figures, exceeded);
+  if (performance !== undefined) {
     const { length } = result.seeds;
     inform(
       length === 1 ? "The run was valid." : `All ${length} runs were valid.`,
     );
-    inform(`\n${formatFigures(stage, figures, exceeded)}`);
+    inform(`\n${performance}`);
   }
   if (overLimit !== undefined) {
     const { signal, rebuild } = settings;
+    // The shortened run of a benchmark that ended early should be valid too.
+    const expected = {
+      ...overLimit.verdict,
+      valid: true,
+      kinds: [],
+      isAborted: false,
+    };
     // Unlike a failure, this run is not worth waiting for after an interruption.
     const stored = await replayIntoStore(
-      overLimit,
+      miss ? { run: overLimit.run, verdict: expected } : overLimit,
       (options) => openPool({ ...options, signal }),
     )
       .finally(() => signal.throwIfAborted());
+    for (const text of formatFindings(stored.verdict.findings, settings)) {
+      inform(`\n${text}`);
+    }
     await explainMissedLimits(
       exceeded,
       stored.result,
@@ -163,26 +119,32 @@ export async function checkBySimulation(
 }
 
 /**
- * Simulates the burst of the check for races, and returns whether it passed.
+ * Simulates the burst of the check for races, without printing anything.
  *
  * @throws {UnsupportedError} if the program cannot be simulated here
  */
 export async function simulateBurst(
   flags: string,
   program: string,
+  { pools, invocation }: PooledSettings,
+): Promise<FailingRun> {
+  const isExecutable = !program.endsWith(".wasm");
+  const run: SimulatedRun = {
+    ...parseRun([...flags.split(" "), "--program", program]),
+    ...invocation,
+    isExecutable: isExecutable || undefined,
+  };
+  const { pool } = pools.open(program, isExecutable);
+  return { run, verdict: await pool.run({ run }) };
+}
+
+/** Returns whether a burst passed, and prints its failure otherwise. */
+export async function judgeBurst(
+  { run, verdict }: FailingRun,
   settings: PooledSettings,
 ): Promise<boolean> {
   const { signal, pools } = settings;
-  const isExecutable = !program.endsWith(".wasm");
-  const { pool, openPool } = pools.open(program, isExecutable);
-  const run: SimulatedRun = {
-    ...parseRun([...flags.split(" "), "--program", program]),
-    isExecutable: isExecutable || undefined,
-  };
-  const outcomes = [];
-  for await (const outcome of pool.all([{ run }])) outcomes.push(outcome);
-  signal.throwIfAborted();
-  const [[, verdict]] = outcomes;
+  const { pool, openPool } = pools.open(run.program, run.isExecutable === true);
   // Under contention, some type of request may never succeed.
   if (verdict.valid === "unknown" ? verdict.isHistoryValid : verdict.valid) {
     return true;
@@ -212,24 +174,41 @@ async function runSeeds(
   stage: Stage,
   program: string,
   isExecutable: boolean,
-  pool: SeedRunner,
+  pool: SeedPool,
   openPool: PoolOpener,
   settings: PooledSettings,
 ): Promise<StageResult> {
   const { signal } = settings;
   using progress = new StageProgress();
+  using resources = new DisposableStack();
+  settings.pools.onProgress = progress.showRun;
+  resources.defer(() => settings.pools.onProgress = undefined);
+  // An executable's runs differ so much in length that a short queue would
+  // leave workers idle.
+  const runner: Seeds = isExecutable
+    ? {
+      all: (jobs) =>
+        inOrder(jobs, (job) => pool.run(job), QUEUED_RUNS * pool.size),
+      abandon: () => pool.abandon(),
+    }
+    : { all: (jobs) => pool.all(jobs) };
   const shrinkingRunner = ignoringLimits(pool);
   let hasFailed = false;
   const result = await checkStage(stage, {
     program,
+    ...settings.invocation,
     isExecutable: isExecutable || undefined,
     host: hostOf(program, isExecutable),
     hasFewerRuns: settings.hasFewerRuns,
     // Once a seed has failed, a limit of the simulator must not hide the
     // failure.
-    runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
+    runner: {
+      ...runner,
+      all: (runs) => (hasFailed ? shrinkingRunner : runner).all(runs),
+    },
     level: settings.flyIoOnly ? "fly.io" : undefined,
     stopAtFirstFailure: true,
+    stopAtMissedLimit: true,
     async reduce(found, { runs, nodeCost }) {
       const occasion = `\nSeed ${found.run.seed} failed`;
       const investigate = await secureFailure(found, occasion, {
@@ -251,8 +230,12 @@ async function runSeeds(
     onProgress(state) {
       hasFailed = state.first !== undefined || state.exceeded.length > 0;
       progress.show(state);
+      settings.onProgress?.(state);
     },
     signal,
+  }).catch((error) => {
+    pool.abandon();
+    throw error;
   });
   signal.throwIfAborted();
   return result;

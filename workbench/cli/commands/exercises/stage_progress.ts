@@ -5,9 +5,12 @@
  */
 import { counted } from "@glomers/common";
 import { type StageResult } from "@glomers/search/exercises";
+import { type SeedPoolOptions } from "@glomers/search/pool";
 import { formatBar, ProgressLine } from "@glomers/terminal/streams";
 
 export class StageProgress extends ProgressLine {
+  #activity: string | undefined;
+
   constructor() {
     super();
     this.draw("Starting the simulator");
@@ -22,10 +25,20 @@ export class StageProgress extends ProgressLine {
       comparing: "Running fly.io's test",
       measuring: "All seeds passed. Measuring performance",
     };
-    const text = activities[status];
+    const text = this.#activity = activities[status];
     if (text === undefined) return this.erase();
     this.update(() => text);
     // The next status may be far off, so a terminal must not skip this one.
     this.draw(text);
   }
+
+  /** Shows how far a slow run has come. */
+  readonly showRun: SeedPoolOptions["onProgress"] = ({ run }, { time }) => {
+    if (this.#activity === undefined) return;
+    this.update(() =>
+      `${this.#activity}; seed ${run.seed} is at ${
+        (time / 1000).toFixed(1)
+      } simulated s`
+    );
+  };
 }

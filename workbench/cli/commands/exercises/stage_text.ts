@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { relative } from "node:path";
 import { counted, fillLines } from "@glomers/common";
 import { type Figures, type Request, type Stage } from "@glomers/exercises";
 import { libraryCall, messagingCalls } from "@glomers/exercises/service-calls";
@@ -10,9 +11,13 @@ import {
   describeSearch,
   describeStrictness,
   seedCount,
+  type StageResult,
 } from "@glomers/search/exercises";
 import { calledAs } from "@glomers/flags/command";
 import { aligned, indent } from "@glomers/terminal";
+import { describeMissing } from "../../project/build_node.ts";
+import { type Language } from "../../project/languages.ts";
+import { type NodeTarget } from "../../project/node_target.ts";
 import { type Project } from "../../project/project.ts";
 import { type SelectedStage } from "./select_stage.ts";
 
@@ -44,6 +49,10 @@ export function wrap(paragraph: string, margin: string = ""): string {
   ).join("\n");
 }
 
+/** Names the file to edit, which is known only in the layout of a new project. */
+export const sourceName = ({ origin, source }: NodeTarget): string =>
+  origin === "starter" ? relative("", source) : "your node";
+
 export const formatTitle = ({ id, title }: Stage): string =>
   `Stage ${id}: ${title}`;
 
@@ -59,27 +68,38 @@ export function formatSuggestions(suggestions: readonly Suggestion[]): string {
 
 /** Formats a stage's task, requests and pass criterion. */
 export function formatTask(
-  { exercise, stage }: SelectedStage,
+  { stage }: SelectedStage,
   project?: Project,
 ): string {
+  const target = project?.targetOf(stage.id);
+  const seeds = seedCount(stage, target?.language.isTraced);
+  // A program that the project file names may use any library.
+  const library = target?.origin === "starter" ? target.language.id : undefined;
   const sections = [
     formatTitle(stage),
     ...stage.task.map((paragraph) => wrap(paragraph)),
-    project?.language.id === "other" && wrap(WITHOUT_LIBRARY),
+    library === "other" && wrap(WITHOUT_LIBRARY),
     formatRequests("Requests that your node receives:", stage.requests),
     formatRequests(
       "Requests that your node can send:",
       stage.services ?? [],
-      project,
+      library,
     ),
     stage.needsMessaging && project?.language.id === "typescript" &&
     formatMessaging(),
-    formatCriterion(stage, seedCount(stage, project?.language.isTraced)),
-    project?.language.races &&
+    formatCriterion(stage, seeds),
+    seeds < stage.seeds &&
+    wrap(
+      `That is a short check. With --all-seeds, it has ${stage.seeds} runs.`,
+    ),
+    target?.language.races &&
     wrap("One more run checks for races between your node's threads."),
-    project && formatSuggestions([
-      [stage.id, `Edit ${project.sourceOf(exercise.id)}, then check it`],
-    ]),
+    target &&
+    (target.origin === "blank"
+      ? wrap(describeMissing(target))
+      : formatSuggestions([
+        [stage.id, `Edit ${sourceName(target)}, then check it`],
+      ])),
   ];
   return sections.filter(Boolean).join("\n\n");
 }
@@ -88,10 +108,9 @@ export function formatTask(
 function formatRequests(
   heading: string,
   requests: readonly Request[],
-  project?: Project,
+  language: Language["id"] = "other",
 ): string {
   if (requests.length === 0) return "";
-  const language = project?.language.id ?? "other";
   const entries = requests.flatMap((request) => {
     const { type, fields } = request;
     const call = language === "other"
@@ -122,7 +141,7 @@ function formatCriterion(stage: Stage, seeds: number): string {
       `To pass, your node must behave correctly in ${
         counted(seeds, "simulated run")
       }. ` +
-        describeSearch(stage),
+        describeSearch(stage, seeds),
     ),
     ...stricter ? [wrap(describeStrictness(stage))] : [],
   ];
@@ -141,6 +160,32 @@ function formatFigure(key: keyof Figures, value: number): string {
   return key === "msgsPerOp"
     ? `${Number(value.toFixed(2))}`
     : `${Math.round(value)} ms`;
+}
+
+/** Says why a benchmark ended early. */
+export function formatMiss(
+  { id, benchmark: { flags, limits = {} } }: Stage,
+  { figure, atLeast, time }: NonNullable<StageResult["miss"]>,
+): string {
+  const limit = formatFigure(figure, limits[figure]!);
+  const evidence = figure === "max"
+    ? `A value was missing from a read ${
+      formatFigure(figure, atLeast)
+    } after its acknowledgment.`
+    : "The nodes had already sent more messages than that allows for the whole run.";
+  return [
+    `Performance in a separate run without faults (${flags}):`,
+    wrap(
+      `The run was stopped at ${
+        (time / 1000).toFixed(1)
+      } s, because this figure was ` +
+        `too high: the ${
+          figureNames[figure]
+        } must stay below ${limit}. ${evidence}`,
+      "  ",
+    ),
+    formatSuggestions([[`sweep ${id} --seeds 1`, "Measure a whole run"]]),
+  ].join("\n");
 }
 
 /** Compares the learner's figures with the limits and with our solution. */

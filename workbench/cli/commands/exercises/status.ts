@@ -14,6 +14,7 @@ import {
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
+import { PROJECT_FILE } from "../../project/find_project.ts";
 import { Project, type StageRecord } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
 import {
@@ -55,6 +56,9 @@ export const command: CommandModule = {
     if (!check && options.flyIoOnly) {
       throw new UsageError("--fly-io-only requires --check");
     }
+    if (!check && (options.allSeeds || options.seedTimeout)) {
+      throw new UsageError("--all-seeds and --seed-timeout require --check");
+    }
     const project = Project.open();
     if (check) return await recheck(project, { ...options, signal });
     inform(formatStatus(project));
@@ -64,13 +68,17 @@ export const command: CommandModule = {
 
 function formatStatus(project: Project): string {
   const current = currentStage(project).stage;
-  const rows = allStages.map(({ exercise, stage }) => {
+  const targets = allStages.map(({ stage }) => project.targetOf(stage.id));
+  const missing = targets.filter((target) => !project.hasProgram(target)).map((
+    { stage },
+  ) => stage);
+  const rows = allStages.map(({ stage }, index) => {
     const progress = project.progressOf(stage.id);
     return [
       stage === current ? ">" : "",
       stage.id,
       stage.title,
-      project.sourceOf(exercise.id),
+      missing.includes(stage.id) ? "(no program)" : targets[index].title,
       describeProgress(progress),
       progress.hints ? counted(progress.hints, "hint") : "",
     ];
@@ -87,6 +95,11 @@ function formatStatus(project: Project): string {
     `You have passed ${passed} of ${
       counted(allStages.length, "stage")
     }${share}.`,
+    missing.length > 0 && wrap(
+      `These stages have no program: ${
+        missing.join(", ")
+      }. You can name their programs in ${PROJECT_FILE}.`,
+    ),
     ...lower.map(({ stage }) =>
       wrap(`~ ${stage.id}: ${describeStrictness(stage)}`)
     ),
@@ -114,14 +127,20 @@ const passedStages = (project: Project): SelectedStage[] =>
 
 /**
  * Returns the passed stages as they are rechecked. A later stage's limits
- * replace those of an earlier stage, because both stages share one program. For
+ * replace those of an earlier stage, if both stages share one program. For
  * example, 3e trades the low latency of 3d for fewer messages.
  */
 export function stagesToRecheck(project: Project): SelectedStage[] {
   const passed = passedStages(project);
+  const nodeOf = ({ id }: Stage): string => {
+    const { source, args, env, build } = project.targetOf(id);
+    return JSON.stringify([source, args, env, build]);
+  };
   return passed.map(({ exercise, stage }, index) => {
     const isReplaced = passed.slice(index + 1).some((later) =>
-      later.exercise === exercise && later.stage.benchmark.limits !== undefined
+      later.exercise === exercise &&
+      later.stage.benchmark.limits !== undefined &&
+      nodeOf(later.stage) === nodeOf(stage)
     );
     return { exercise, stage: isReplaced ? withoutLimits(stage) : stage };
   });

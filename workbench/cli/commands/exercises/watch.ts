@@ -17,6 +17,7 @@ import { SourceWatcher, waitForChange } from "../../project/source_watcher.ts";
 import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
 import { SOURCE_CHANGED } from "./failed_run.ts";
 import { currentStage, selectStage, stageIds } from "./select_stage.ts";
+import { sourceName } from "./stage_text.ts";
 
 /** The line that separates two checks. */
 const RULE = "─".repeat(80);
@@ -28,7 +29,8 @@ const syntax: Command = {
   positionalNames: stageIds,
   description: "Checks a stage now, and again whenever you save a source " +
     "file. A save cancels the check in progress. After a pass, the next " +
-    "unsolved stage is checked instead. The default is the current stage of " +
+    "unsolved stage is checked instead, and a short check continues with all seeds until the next save. " +
+    "The default is the current stage of " +
     "your project. Press Ctrl-C to stop.",
   flags: attemptFlags,
   takesPositionals: true,
@@ -77,8 +79,11 @@ async function checkCurrentStage(
   options: AttemptOptions,
 ): Promise<void> {
   inform(RULE);
+  let next = "Save a file to check again";
   try {
     await attemptStage(project, currentStage(project), options);
+    const target = project.targetOf(currentStage(project).stage.id);
+    next = `Save ${sourceName(target)} to check stage ${target.stage}`;
   } catch (error) {
     if (options.signal.aborted) {
       inform("The check was canceled.");
@@ -90,9 +95,5 @@ async function checkCurrentStage(
     }
     warn(error.message);
   }
-  const { exercise, stage } = currentStage(project);
-  inform(
-    `\nSave ${project.sourceOf(exercise.id)} to check stage ${stage.id}, ` +
-      "or press Ctrl-C to stop.",
-  );
+  inform(`\n${next}, or press Ctrl-C to stop.`);
 }

@@ -128,13 +128,6 @@ export function checkFlags(
         "because that program does not run as a process.",
     );
   }
-  if (host === "typescript" && run.env !== undefined) {
-    throw new UsageError(
-      "--env cannot be used with a TypeScript program, because it runs inside " +
-        "the simulator and has no environment. Pass arguments after a bare -- " +
-        "instead.",
-    );
-  }
   if (host !== "typescript" && run.schedule !== undefined) {
     throw new UsageError(
       "--schedule requires a TypeScript program, as fuzz --exhaustive does.",

@@ -67,17 +67,18 @@ export function runOfProgram(given: Arguments): SimulatedRun {
  * @throws {UsageError} if the file cannot be started
  * @throws {UnsupportedError} if the machine has no tracer
  */
-export function requireTracer(executable: string): void {
+export function requireTracer(executable: string, advice: string = ""): void {
   checkExecutable(executable);
   if (CAN_TRACE) return;
   throw new UnsupportedError(
     "Executables and scripts can be simulated only on Linux on x86-64, and " +
-      `this machine runs ${process.platform} on ${process.arch}. Go, Rust ` +
-      "and C can be simulated on any machine if you pass the source code to " +
-      "--program, and so can a script that begins with " +
-      "`#!/usr/bin/env python3`, with --host python.",
+      `this machine runs ${process.platform} on ${process.arch}.${advice}`,
   );
 }
+
+const OTHER_HOSTS = " Go, Rust and C can be simulated on any machine if you " +
+  "pass the source code to --program, and so can a script that begins with " +
+  "`#!/usr/bin/env python3`, with --host python.";
 
 /**
  * Checks an executable or builds source code.
@@ -93,7 +94,7 @@ export function prepareProgram(
 ): PreparedProgram {
   const { program } = given;
   if (hostFields(given, host).host === "python") checkExecutable(program);
-  else if (host === "process") requireTracer(program);
+  else if (host === "process") requireTracer(program, OTHER_HOSTS);
   const choice = explainChoice(given, host);
   if (choice !== undefined) warn(choice);
   if (host === "process") {

@@ -43,12 +43,6 @@ export interface Measurement extends Sweep {
   readonly hasUnusableProgram: boolean;
 }
 
-/** The options that only some hosts accept. The other programs do without. */
-const HOSTS_WITH: readonly (readonly ["env" | "host", readonly Host[]])[] = [
-  ["env", ["process", "wasi"]],
-  ["host", ["process"]],
-];
-
 /**
  * Builds the programs, and runs every cell while it shows the progress.
  *
@@ -109,17 +103,21 @@ function planOf(
   programs: readonly HostedProgram[],
 ): SweepPlan {
   const notes = new Set<string>();
+  const hasProcess = programs.some(({ host }) => host === "process");
   const cells = [...runs].flatMap(([setting, common]) =>
-    programs.map(({ name, program, host }) => {
-      let run: SimulatedRun = { ...common, program, journalHash: undefined };
-      for (const [key, hosts] of HOSTS_WITH) {
-        const isForOthers = !hosts.includes(host) &&
-          programs.some((other) => hosts.includes(other.host));
-        if (!isForOthers || run[key] === undefined) continue;
+    programs.map(({ name, program, host, invocation }) => {
+      let run: SimulatedRun = {
+        ...common,
+        program,
+        args: [...invocation?.args ?? [], ...common.args],
+        env: invocation?.env?.concat(common.env ?? []) ?? common.env,
+        journalHash: undefined,
+      };
+      if (run.host !== undefined && host !== "process" && hasProcess) {
         notes.add(
-          `--${key} has no effect on ${name}, which runs inside the simulator.`,
+          `--host has no effect on ${name}, which runs inside the simulator.`,
         );
-        run = { ...run, [key]: undefined };
+        run = { ...run, host: undefined };
       }
       run = { ...run, ...hostFields(run, host) };
       checkFlags(run, host);

@@ -6,7 +6,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import process from "node:process";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import {
@@ -27,14 +27,14 @@ const NO_DETECTOR = "Data races were not checked. " +
 export async function buildGoForRaces(
   request: RaceRequest,
 ): Promise<RaceProgram> {
-  const { root, exercise } = request;
-  const source = `./cmd/${exercise}`;
-  const tools = join(root, "bin/.races");
-  const program = join(tools, "bin", exercise);
-  const folder = join(tools, "overlays", exercise);
+  const { unit: source } = request;
+  const name = basename(request.program);
+  const tools = join(dirname(request.program), ".races");
+  const program = join(tools, "bin", name);
+  const folder = join(tools, "overlays", name);
   mkdirSync(folder, { recursive: true });
-  for (const name of ["insert_pauses.go", "pauses.go"]) {
-    writeFileSync(join(tools, name), readSource(name));
+  for (const file of ["insert_pauses.go", "pauses.go"]) {
+    writeFileSync(join(tools, file), readSource(file));
   }
   const inserter = join(tools, "insert_pauses.go");
   await runTool(request, ["go", "run", inserter, source, folder]);
@@ -47,6 +47,8 @@ export async function buildGoForRaces(
       `-overlay=${join(folder, "overlay.json")}`,
       `-o=${program}`,
       source,
+      // A list of files must include the one that the overlay adds.
+      ...source.endsWith(".go") ? ["./glomers_pauses.go"] : [],
     ]);
   try {
     await build("-race");

@@ -72,7 +72,8 @@ func main() {
 		var listed listedPackage
 		check(decoder.Decode(&listed))
 		packages[listed.ImportPath] = listed
-		if !listed.Module.isLocal() {
+		// A program that is named by its file belongs to no module.
+		if !listed.Module.isLocal() && listed.ImportPath != "command-line-arguments" {
 			continue
 		}
 		for path, text := range rewrite(listed, imports) {
@@ -240,7 +241,7 @@ func (e *editor) apply(file *token.File) string {
 
 // withGenerics raises a file's version of the language, if it has to.
 func withGenerics(text, path string, owner *module) string {
-	if !beforeGenerics.MatchString(owner.GoVersion) {
+	if owner == nil || !beforeGenerics.MatchString(owner.GoVersion) {
 		return text
 	}
 	// A file may have only one constraint, and its own is known to be met.

@@ -8,12 +8,17 @@
  *
  * @module
  */
-import { execFile } from "node:child_process";
+import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { UnsupportedError } from "@glomers/cluster/errors";
+import { signalGroup } from "@glomers/cluster/system";
+import { type NodeFiles } from "../node_target.ts";
 
 /** The folder of the Go and Rust code that adds the pauses. */
 const SOURCES = join(INSTALLATION, "workbench/cli/project/races");
@@ -21,10 +26,7 @@ const SOURCES = join(INSTALLATION, "workbench/cli/project/races");
 type Variables = Readonly<Record<string, string>>;
 
 /** The node to build. */
-export interface RaceRequest {
-  /** The project's folder. */
-  readonly root: string;
-  readonly exercise: string;
+export interface RaceRequest extends NodeFiles {
   readonly signal: AbortSignal;
   /** The build for WebAssembly, if executables cannot be simulated here. */
   readonly wasi?: {
@@ -48,29 +50,40 @@ export const readSource = (name: string): string =>
   readFileSync(join(SOURCES, name), "utf8");
 
 /**
- * Runs a command in the project's folder, and returns its output.
+ * Runs a command in the node's folder, and returns its output.
  *
  * @throws {UnsupportedError} if the command fails
  */
-export function runTool(
-  { root, signal }: RaceRequest,
+export async function runTool(
+  { folder, signal }: RaceRequest,
   [command, ...args]: readonly string[],
   env?: Variables,
 ): Promise<string> {
-  return new Promise((resolve, reject) =>
-    execFile(
-      command,
-      args,
-      {
-        cwd: root,
-        signal,
-        env: { ...process.env, ...env },
-        maxBuffer: Infinity,
-      },
-      (error, stdout) =>
-        error
-          ? reject(new UnsupportedError(error.message.trim()))
-          : resolve(stdout),
-    )
-  );
+  signal.throwIfAborted();
+  const child = spawn(command, args, {
+    cwd: folder,
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+    // The compilers that the tool starts must end with it.
+    detached: true,
+  });
+  const interrupt = (): void => {
+    if (child.pid !== undefined) signalGroup(child.pid, "SIGINT");
+  };
+  signal.addEventListener("abort", interrupt);
+  try {
+    const [[code], stdout, stderr] = await Promise.all([
+      once(child, "close"),
+      text(child.stdout),
+      text(child.stderr),
+    ]);
+    if (code !== 0) throw new Error(stderr.trim());
+    return stdout;
+  } catch (error) {
+    throw new UnsupportedError(
+      `Command failed: ${[command, ...args].join(" ")}\n${messageOf(error)}`,
+    );
+  } finally {
+    signal.removeEventListener("abort", interrupt);
+  }
 }

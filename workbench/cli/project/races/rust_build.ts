@@ -33,7 +33,7 @@ exec "$@"
 export async function buildRustForRaces(
   request: RaceRequest,
 ): Promise<RaceProgram> {
-  const { root, exercise, wasi } = request;
+  const { folder: root, unit, wasi } = request;
   const version = await runTool(request, ["rustc", "-vV"]);
   const target = wasi?.target ?? /^host: (.*)/m.exec(version)![1];
   const pauses = readSource("pauses.rs");
@@ -70,7 +70,7 @@ export async function buildRustForRaces(
     CARGO_PROFILE_RELEASE_LTO: "off",
   };
   if (wasi !== undefined) {
-    return { program: wasi.build(join(folder, `${exercise}.wasm`), env) };
+    return { program: wasi.build(join(folder, `${unit}.wasm`), env) };
   }
   await runTool(request, [
     "cargo",
@@ -78,7 +78,7 @@ export async function buildRustForRaces(
     "--release",
     "--workspace",
     `--target=${target}`,
-    `--bin=${exercise}`,
+    `--bin=${unit}`,
   ], env);
-  return { program: join(folder, target, "release", exercise) };
+  return { program: join(folder, target, "release", unit) };
 }

@@ -72,7 +72,7 @@ function rearrange(
   { project, root }: Learner,
   files: Record<string, string>,
 ): void {
-  Deno.removeSync(project.sourceOf("echo"));
+  Deno.removeSync(project.targetOf("echo").source);
   for (const [name, text] of Object.entries(files)) {
     Deno.mkdirSync(dirname(join(root, name)), { recursive: true });
     Deno.writeTextFileSync(join(root, name), text);
@@ -88,11 +88,10 @@ async function assertBursts(
   moreFlags: readonly string[] = [],
 ): Promise<void> {
   const { project } = learner;
-  Deno.writeTextFileSync(project.sourceOf("echo"), source);
+  Deno.writeTextFileSync(project.targetOf("echo").source, source);
   const { signal } = new AbortController();
   const { program = "", warning } = await buildForRaces(
-    project,
-    "echo",
+    project.targetOf("echo"),
     signal,
   );
   assert.equal(warning, undefined);
@@ -201,7 +200,7 @@ Deno.test("a pass mentions switches at locks only if they took place", () => {
   const note = ({ project }: Learner, isRealTime: boolean): string =>
     describeRacesWithoutBurst(
       project.language,
-      project.sourceOf("echo"),
+      project.targetOf("echo").source,
       isRealTime,
     ) ?? "";
   assert.match(note(python, false), /at locks/);

@@ -30,6 +30,8 @@ import { PythonNode } from "./python_node.ts";
 
 /** A number above every real process ID. */
 const FIRST_PID = 1 << 22;
+/** The CPU time that a node may use without waiting, in seconds. */
+const STEP_SECONDS = 5;
 /** The fewest hash seeds among which a run chooses those of its nodes. */
 const MIN_HASH_SEEDS = 3;
 /** The number of incarnations after which a node's hash seed repeats. */
@@ -51,6 +53,7 @@ export class PythonHost implements TracedProgram, Disposable {
     private readonly run: SimulatedRun,
     interpreter: readonly string[] | undefined,
     private readonly servers: ForkServers,
+    private readonly stepSeconds: number = STEP_SECONDS,
   ) {
     if (interpreter === undefined) {
       throw new UncontrolledError(
@@ -89,6 +92,7 @@ export class PythonHost implements TracedProgram, Disposable {
         const node = new PythonNode(id, world.scheduler, {
           ...options,
           random: random.fork(id),
+          stepSeconds: this.stepSeconds,
           nextSettings: () => ({ ...settings, pid: pid++ }),
           serverOf: (incarnation) =>
             this.servers.get(this.#command, this.#hashSeed(id, incarnation)),

@@ -20,6 +20,8 @@ import { type ForkServer, type ForkServerFrame, FRAME } from "./fork_server.ts";
 const MILLISECOND = 1e6;
 
 interface PythonOptions extends HostOptions {
+  /** The CPU time that the node may use without waiting. */
+  readonly stepSeconds: number;
   /** Returns the run's part of the settings that `server.py` reads. */
   nextSettings(): object;
   serverOf(incarnation: number): ForkServer;
@@ -59,6 +61,7 @@ export class PythonNode implements NodeHost, Disposable {
     this.#streams = this.#supervisor.started();
     this.#exchange(JSON.stringify({
       ...options.nextSettings(),
+      stepSeconds: options.stepSeconds,
       seed: random.fork(`${this.#starts}`).name,
       // Programs seed generators with the time, so clocks must differ slightly.
       clockOffset: random.fork("date").integer(MILLISECOND),
@@ -67,6 +70,7 @@ export class PythonNode implements NodeHost, Disposable {
 
   deliver(packet: Packet): void {
     if (this.#server === undefined) return;
+    this.#supervisor.received(packet);
     this.#stepper.deliver(packet.lineFor(() => false));
   }
 
@@ -85,7 +89,8 @@ export class PythonNode implements NodeHost, Disposable {
     } catch (error) {
       if (!(error instanceof UncontrolledError)) throw error;
       this.options.onUncontrolled(error);
-      this.#giveUp(error.message);
+      this.#terminate();
+      this.#supervisor.abandoned(error.message);
     }
   }
 
@@ -113,21 +118,14 @@ export class PythonNode implements NodeHost, Disposable {
 
   #exited(status: number): void {
     if (status === constants.signals.SIGPROF) {
-      return this.#giveUp(
-        "it computed for 5 s without waiting for input, a lock or a timer. " +
-          "Virtual time advances only while all threads wait, so a busy loop " +
-          "cannot be simulated",
+      this.#terminate();
+      return this.#supervisor.stuck(
+        `it computed for ${this.options.stepSeconds} s`,
       );
     }
     this.#hasExitedEarly = !this.#hasRead;
     this.#supervisor.exited({ cause: describeWaitStatus(status) });
     this.#terminate();
-  }
-
-  /** Ends the run without a verdict. */
-  #giveUp(reason: string): void {
-    this.#terminate();
-    this.#supervisor.abandoned(reason);
   }
 
   get outputAdvice(): string | undefined {

@@ -6,7 +6,7 @@
  * @module
  */
 import { cpuSecondsOf } from "./linux/cpu_clock.ts";
-import { busyLoop } from "./linux/libc.ts";
+import { BusyLoop } from "./linux/libc.ts";
 import { type Process } from "./thread.ts";
 
 /** The CPU time that one step may use, which suffices to start any runtime. */
@@ -19,6 +19,8 @@ export class CpuBudget {
   readonly #readings = new Map<Process, number>();
   #calls = 0;
   #seconds = 0;
+
+  constructor(private readonly limit: number = STEP_SECONDS) {}
 
   /** Starts the budget of a new step. */
   reset(): void {
@@ -39,7 +41,7 @@ export class CpuBudget {
     const reading = cpuSecondsOf(process.pid);
     this.#seconds += reading - (this.#readings.get(process) ?? reading);
     this.#readings.set(process, reading);
-    if (this.#seconds < STEP_SECONDS) return;
-    throw busyLoop(`it computed for ${STEP_SECONDS} s`);
+    if (this.#seconds < this.limit) return;
+    throw new BusyLoop(`it computed for ${this.limit} s`);
   }
 }

@@ -53,4 +53,5 @@ export function tracedEnvironment(
 /** The hint for a process that has not even read `init` in this environment. */
 export const ENVIRONMENT_HINT: string =
   "If it works with `test`, it may need " +
-  "an environment variable, which you can pass with --env NAME=VALUE.";
+  "an environment variable, because a simulated node inherits few. Set it with " +
+  '`simulate --env NAME=VALUE`, or for a stage with "env" in glomers.json.';

@@ -16,7 +16,7 @@ import {
 import { CpuBudget } from "./cpu_budget.ts";
 import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
-import { busyLoop, TracerLimit } from "./linux/libc.ts";
+import { BusyLoop, TracerLimit } from "./linux/libc.ts";
 import { BadAddress } from "./linux/memory.ts";
 import { assembleFilter, installFilter } from "./linux/seccomp.ts";
 import { hasDeliverableSignal } from "./linux/signals.ts";
@@ -65,6 +65,8 @@ export interface MachineOptions
   readonly diskLatencyMs: number;
   /** Called when a sync begins, with its duration in ms. */
   readonly onSync?: (ms: number) => void;
+  /** The CPU time that one step may use, if the user has set it. */
+  readonly stepSeconds?: number;
   nextVirtualPid(): number;
 }
 
@@ -90,7 +92,7 @@ export class Machine implements System {
 
   readonly #stalls: Stalls;
   readonly #buffer: CallBuffer;
-  readonly #cpuBudget = new CpuBudget();
+  readonly #cpuBudget: CpuBudget;
   #signals = 0;
   #inputs = 0;
   #calls = 0;
@@ -117,6 +119,7 @@ export class Machine implements System {
     this.disk = options.disk;
     this.rejections = options.rejections;
     this.polling = new Polling(this, options.provenLoops);
+    this.#cpuBudget = new CpuBudget(options.stepSeconds);
     this.#stalls = new Stalls(options.random, () => this.#random("stalls"));
     this.#buffer = new CallBuffer(this.clock.page.block, (stream, bytes) => {
       this.polling.noteTransfer();
@@ -285,7 +288,7 @@ export class Machine implements System {
         this.#calls > MAX_CALLS_PER_STEP ||
         now - this.#stepStart > MAX_STEP_DURATION
       ) {
-        throw busyLoop("it keeps reading a clock or making system calls");
+        throw new BusyLoop("it keeps reading a clock or making system calls");
       }
       const stall = this.#stalls.draw(thread, now);
       if (stall > 0) return void (thread.wait = { until: now + stall });

@@ -14,16 +14,18 @@ import type { Tracer } from "./tracer.ts";
  * Creates the tracer for one run.
  *
  * @param storePath a folder that receives a copy of the nodes' disks
+ * @param stepSeconds the CPU time that a node may use without waiting
  * @throws {UnsupportedError} if the tracer cannot work on this system
  * @throws {UnusableError} if the program is not executable
  */
 export async function openTracer(
   run: SimulatedRun,
   storePath?: string,
+  stepSeconds?: number,
 ): Promise<Tracer> {
   try {
     const { Tracer } = await import("./tracer.ts");
-    return new Tracer(run, storePath);
+    return new Tracer(run, storePath, stepSeconds);
   } catch (error) {
     if (error instanceof UnusableError) throw error;
     throw new UnsupportedError(

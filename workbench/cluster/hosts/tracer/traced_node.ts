@@ -18,7 +18,7 @@ import { Stepper } from "../stepper.ts";
 import { describeWaitStatus } from "../wait_status.ts";
 import { ENVIRONMENT_HINT } from "./environment.ts";
 import { MILLISECOND, VirtualClock } from "./clock.ts";
-import { TracerLimit } from "./linux/libc.ts";
+import { BusyLoop, TracerLimit } from "./linux/libc.ts";
 import { ExecError, type SpawnCommand } from "./linux/spawn.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
 import { Rejections } from "./rejections.ts";
@@ -28,7 +28,7 @@ import { describePolling, describeUnmodeledWait } from "./unmodeled_waits.ts";
 export interface TracedOptions
   extends
     HostOptions,
-    Pick<MachineOptions, "folders" | "provenLoops" | "disk"> {
+    Pick<MachineOptions, "folders" | "provenLoops" | "disk" | "stepSeconds"> {
   /** The path of the executable, for messages. */
   readonly bin: string;
   readonly command: SpawnCommand;
@@ -118,6 +118,7 @@ export class TracedNode implements NodeHost, Disposable {
 
   deliver(packet: Packet): void {
     if (this.#machine === undefined) return;
+    this.#supervisor.received(packet);
     if (isClient(packet.src)) {
       this.#requests.add(packet.src, packet.body.msg_id, this.scheduler.now());
     }
@@ -193,6 +194,8 @@ export class TracedNode implements NodeHost, Disposable {
         this.#supervisor.refused(
           `Cannot start ${bin}: ${findShebangProblem(bin) ?? error.message}`,
         );
+      } else if (error instanceof BusyLoop) {
+        this.#supervisor.stuck(error.message);
       } else if (error instanceof TracerLimit) {
         this.#supervisor.abandoned(error.message);
       } else {

@@ -30,7 +30,7 @@ import {
   type SimulatedRun,
 } from "../../run_options.ts";
 import { tracedEnvironment } from "./environment.ts";
-import { pinToCurrentCore } from "./linux/affinity.ts";
+import { pinToOneCore } from "./linux/affinity.ts";
 import { type SpawnCommand } from "./linux/spawn.ts";
 import { Ticker } from "./linux/wait.ts";
 import { MirroredDisk } from "./mirrored_disk.ts";
@@ -70,9 +70,14 @@ export class Tracer implements TracedProgram, Disposable {
 
   /**
    * @param storePath a folder that receives a copy of the nodes' disks
+   * @param stepSeconds the CPU time that a node may use without waiting
    * @throws {UnusableError} if the program is not executable
    */
-  constructor(private readonly run: SimulatedRun, storePath?: string) {
+  constructor(
+    private readonly run: SimulatedRun,
+    storePath?: string,
+    private readonly stepSeconds?: number,
+  ) {
     requireExecutable(run.program);
     // Resolve symlinks, as `test` does.
     const argv = [
@@ -102,8 +107,8 @@ export class Tracer implements TracedProgram, Disposable {
     this.#command = { argv, env, cwd };
     this.#nextVirtualPid = PID_MAX_LIMIT +
       new Random(run.seed).fork("process IDs").integer(PID_MAX_LIMIT);
-    this.#resources.use(pinToCurrentCore());
-    this.#resources.use(new Ticker());
+    this.#resources.use(pinToOneCore());
+    this.#resources.use(new Ticker(stepSeconds));
   }
 
   launcher(world: VirtualWorld): Launcher {
@@ -135,6 +140,7 @@ export class Tracer implements TracedProgram, Disposable {
       folders: this.#folders,
       provenLoops: this.#provenLoops,
       diskLatencyMs,
+      stepSeconds: this.stepSeconds,
       disk: disk
         ? new MirroredDisk(data, options.random.fork("disk"), {
           wipe,

@@ -11,7 +11,7 @@ export const DUPLICATE_IDS_NOTE: string =
   "The nodes ran as WebAssembly, which can cause duplicate IDs in two ways. " +
   "WASI has no process IDs, so Go's os.Getpid() returns the same number on " +
   "every node. Rust's usize, and C's long and size_t, have only 32 bits. " +
-  "If your IDs depend on either, run the native executable with --bin to " +
+  "If your IDs depend on either, run the native executable with `test --bin` to " +
   "check whether the duplicates remain.";
 
 /** Returns the notes for the findings of a run of WebAssembly nodes. */

@@ -20,8 +20,6 @@ from . import channel
 
 SECOND = 10**9
 
-# SIGPROF ends a node that uses this much CPU time in one step.
-_STEP_CPU_SECONDS = 5
 # Each reading advances the clock, so a loop that watches the clock ends. A node
 # that is this far ahead of the cluster waits for it.
 _READ_COST = 200
@@ -60,6 +58,8 @@ class Scheduler:
         self.now = 0
         # The error of the wall clock.
         self.skew = 0
+        # SIGPROF ends a node that uses this much CPU time in one step.
+        self.step_seconds = 0
         # The bytes that have arrived on stdin and have not been read.
         self.input = bytearray()
         self.current = VirtualThread(1)
@@ -195,7 +195,7 @@ class Scheduler:
         self.now = self._step_start = max(self.now, int(now))
         self.skew = int(skew)
         self.input += lines
-        setitimer(ITIMER_PROF, _STEP_CPU_SECONDS)
+        setitimer(ITIMER_PROF, self.step_seconds)
 
 
 scheduler = Scheduler()

@@ -36,6 +36,7 @@ def _run_node(path: str, obstacle: str | None) -> None:
     streams.start()
     entropy.start(settings["seed"], settings["pid"])
     identities.start(settings["seed"])
+    scheduler.step_seconds = settings["stepSeconds"]
     scheduler.start(settings["seed"], settings["switchAtLocks"])
     threads.start()
     clocks.start(settings["startDate"], settings["clockOffset"])

@@ -89,12 +89,8 @@ export class TracerLimit extends Error {
   override readonly name = "TracerLimit";
 }
 
-/** Returns the error for a busy loop, given a clause that describes the loop. */
-export const busyLoop = (activity: string): TracerLimit =>
-  new TracerLimit(
-    `${activity} without waiting for input, a lock or a timer. Virtual time ` +
-      "advances only while all threads wait, so a busy loop cannot be simulated",
-  );
+/** A node that never waits. The message is a clause that describes its loop. */
+export class BusyLoop extends TracerLimit {}
 
 /** Returns the result of a call, or throws if the result reports a failure. */
 export function check(result: number, call: string): number {

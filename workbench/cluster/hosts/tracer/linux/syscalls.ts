@@ -31,6 +31,7 @@ export const SYS = {
   setitimer: 38,
   getpid: 39,
   sendfile: 40,
+  socket: 41,
   connect: 42,
   accept: 43,
   sendto: 44,

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { readStat } from "../../../executables/process_stat.ts";
 import {
   Block,
-  busyLoop,
+  BusyLoop,
   check,
   libc,
   retryInterrupted,
@@ -43,6 +43,9 @@ const BUSY_SECONDS = 5;
 /** The time that a thread may sleep in a real system call, in seconds. */
 const BLOCKED_SECONDS = 3;
 const TICKS_PER_SECOND = 10;
+
+/** The limit that replaces `BUSY_SECONDS` under the current {@link Ticker}. */
+let busySeconds = BUSY_SECONDS;
 
 const waitStatus = new Block(4);
 const signalInfo = new Block(128);
@@ -104,8 +107,8 @@ class ProgressMonitor {
     // Measure CPU time, so that a busy machine does not cause a false alarm.
     const { state, seconds: cpu } = readStat(this.tid, this.tid);
     this.#cpuAtFirstTick ??= cpu;
-    if (cpu - this.#cpuAtFirstTick >= BUSY_SECONDS) {
-      throw busyLoop(`one of its threads computed for ${BUSY_SECONDS} s`);
+    if (cpu - this.#cpuAtFirstTick >= busySeconds) {
+      throw new BusyLoop(`one of its threads computed for ${busySeconds} s`);
     }
     this.#ticksAsleep = state === "S" ? this.#ticksAsleep + 1 : 0;
     if (this.#ticksAsleep >= BLOCKED_SECONDS * TICKS_PER_SECOND) {
@@ -133,7 +136,9 @@ const SIZEOF_SIGEVENT = 64;
 export class Ticker implements Disposable {
   readonly #timer: number;
 
-  constructor() {
+  /** @param limit the CPU time that a thread may use between two stops, in seconds */
+  constructor(limit: number = BUSY_SECONDS) {
+    busySeconds = limit;
     const action = new Block(SIZEOF_SIGACTION);
     action.setWord(0, Number(Deno.UnsafePointer.value(libc.emptyHandler)));
     check(libc.sigaction(TICK_SIGNAL, action.bytes, null), "sigaction");

@@ -5,7 +5,11 @@
  * @module
  */
 import { basename } from "pathe";
-import { type JournalEvent } from "../../../network/journal.ts";
+import {
+  describeLastReceived,
+  type JournalEvent,
+  type Packet,
+} from "../../../network/journal.ts";
 import { type Breakpoints } from "./breakpoints.ts";
 import { type PauseSite } from "./pause_site.ts";
 import { ProgramError } from "./program_error.ts";
@@ -16,6 +20,7 @@ const realNow = performance.now.bind(performance);
 export class LoopFinder implements Breakpoints {
   /** The real time of each loop's first iteration since the run advanced. */
   readonly #began = new Map<string, number>();
+  readonly #lastReceived = new Map<string, Packet>();
   #node = "A node";
   #time = 0;
   /** The error that names the loop, once a loop has exceeded the limit. */
@@ -38,11 +43,11 @@ export class LoopFinder implements Breakpoints {
     const now = this.now();
     if (now - this.#began.getOrInsert(`${file}:${offset}`, now) > this.limit) {
       this.found ??= new ProgramError(
-        `${this.#node} was stopped because it was still in the loop at ` +
-          `${basename(file)}:${line} after ${
-            this.limit / 1000
-          } s. Check that the loop ` +
-          "can end.",
+        `${this.#node} was stopped because it was still stuck in the loop at ` +
+          `${basename(file)}:${line} after ${this.limit / 1000} s. ${
+            describeLastReceived(this.#lastReceived.get(this.#node))
+          } ` +
+          "Check that the loop can end.",
         { file, line },
       );
     }
@@ -56,8 +61,10 @@ export class LoopFinder implements Breakpoints {
     this.#time = time;
   }
 
-  onMessage({ type }: JournalEvent): void {
-    if (type === "recv") this.#began.clear();
+  onMessage({ type, packet }: JournalEvent): void {
+    if (type !== "recv") return;
+    this.#began.clear();
+    this.#lastReceived.set(packet.dest, packet);
   }
 
   /** @throws {ProgramError} if a loop was ended, even if the program went on */

@@ -68,11 +68,11 @@ function onlySeed(seed: string): Seeds {
  * Starts a busy loop that competes with the tracer and its nodes for a core.
  */
 async function loadCore(): Promise<AsyncDisposable> {
-  const { pinToCurrentCore } = await import(
+  const { pinToOneCore } = await import(
     "../../../hosts/tracer/linux/affinity.ts"
   );
   const resources = new AsyncDisposableStack();
-  resources.use(pinToCurrentCore());
+  resources.use(pinToOneCore());
   // The loop inherits the core. It ends by itself if this process is killed.
   const loop = new Deno.Command("sh", {
     args: ["-c", "while kill -0 $PPID; do :; done"],
