@@ -12,12 +12,8 @@
 
 export class Lines {
   readonly #decoder = new TextDecoder();
-  /**
-   * The chunks of the current, incomplete line. A long line can span many
-   * chunks, so they are collected here and joined once the line is complete.
-   */
-  #pieces: string[] = [];
-  #length = 0;
+  /** The current, incomplete line. V8 joins its chunks only when it is read. */
+  #rest = "";
 
   /**
    * Adds a chunk and returns the lines that it completes, without their
@@ -25,26 +21,24 @@ export class Lines {
    */
   add(bytes: Uint8Array): string[] {
     const text = this.#decoder.decode(bytes, { stream: true });
-    const lines = text.split("\n");
-    const last = lines.pop() ?? "";
-    if (lines.length > 0) {
-      lines[0] = this.rest + lines[0];
-      this.#pieces = [];
-      this.#length = 0;
+    const lines: string[] = [];
+    let start = 0;
+    for (let end; (end = text.indexOf("\n", start)) >= 0; start = end + 1) {
+      lines.push(this.#rest + text.slice(start, end));
+      this.#rest = "";
     }
-    this.#pieces.push(last);
-    this.#length += last.length;
+    this.#rest += text.slice(start);
     return lines;
   }
 
   /** The text after the last newline. */
   get rest(): string {
-    return this.#pieces.join("");
+    return this.#rest;
   }
 
   /** The length of {@linkcode rest}. */
   get restLength(): number {
-    return this.#length;
+    return this.#rest.length;
   }
 }
 

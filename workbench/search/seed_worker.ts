@@ -99,6 +99,8 @@ interface WorkerJob
 }
 
 const REJECTION_TURNS = 3;
+/** The number of characters of the journal that are hashed at once, for speed. */
+const HASHED_CHUNK = 1 << 16;
 
 /** Runs one job at a time, and caches the programs that it compiles. */
 export class SeedWorker {
@@ -224,6 +226,7 @@ export class SeedWorker {
     // Every traced run is hashed, so that a replay can confirm its failure.
     const isHashed = want === "hash" || options.isExecutable === true;
     const sha = isHashed ? createHash("sha256") : undefined;
+    let unhashed = "";
     // If the run is stored, `replay` diagnoses its findings with its own
     // document.
     const document = want === "hash" && storePath === undefined
@@ -249,7 +252,11 @@ export class SeedWorker {
         aroundReceive,
         onMessage(event) {
           reporter.onMessage(event);
-          sha?.update(journalLine(event));
+          if (sha) unhashed += journalLine(event);
+          if (unhashed.length > HASHED_CHUNK) {
+            sha?.update(unhashed);
+            unhashed = "";
+          }
           document?.onMessage(event);
         },
         onEvent: (time) => reporter.onEvent(time),
@@ -327,7 +334,7 @@ export class SeedWorker {
       ...hasFailed &&
         { notes: diagnosed.notes, minorNotes: diagnosed.minorNotes },
       result: storePath !== undefined ? result : undefined,
-      hash: sha?.digest("hex"),
+      hash: sha?.update(unhashed).digest("hex"),
       ..."shared" in program && program.shared.length > 0 &&
         { sharedModules: program.shared },
       // The output of a stored or failed run already includes these notes.

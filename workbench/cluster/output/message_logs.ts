@@ -14,8 +14,9 @@ const ROUTINE_WORD =
   /^(?:receiv(?:e|ed|ing)|recv|got|sen(?:d|t|ding)|reply(?:ing)?|in|out|from|to|message|msg|node|info|debug|trace)$/i;
 
 export function repeatsMessage(line: string): boolean {
-  if (!MESSAGE.test(line)) return false;
-  const words = line.replace(MESSAGE, " ").match(/\p{L}{2,}/gu) ?? [];
+  const rest = line.replace(MESSAGE, " ");
+  if (rest === line) return false;
+  const words = rest.match(/\p{L}{2,}/gu) ?? [];
   return words.every((word) => ROUTINE_WORD.test(word));
 }
 

@@ -34,7 +34,7 @@ export class NodeStderr {
 
   /** The last lines, or the first lines of a Go panic, which name its cause. */
   get tail(): readonly string[] {
-    return this.#tail;
+    return [...this.#tail];
   }
 
   /** The tail and any unterminated line, formatted to follow an error message. */
@@ -78,7 +78,7 @@ export class NodeStderr {
         this.#tail.pop();
         this.#hasOmitted = true;
       }
-      this.#tail = [...this.#tail, line].slice(-TAIL);
+      if (this.#tail.push(line) > TAIL) this.#tail.shift();
     }
   }
 }

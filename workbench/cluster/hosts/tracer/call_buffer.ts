@@ -1,15 +1,13 @@
 /**
- * Lets a thread write output and read the wall clock without stopping, while it
- * is certain that the tracer would only complete those calls. The tracer
- * accounts for them at the next stop, so the run is the same as without this
- * buffer.
+ * Lets a thread write output, wake another thread and read the wall clock without
+ * stopping, while it is certain that the tracer would only complete those calls.
+ * The tracer accounts for them at the next stop, so the run is the same as
+ * without this buffer.
  *
  * @module
  */
-import { redirectGoWrites } from "./linux/go_writes.ts";
 import { type Block } from "./linux/libc.ts";
-import { WORD, WRITES } from "./linux/machine_code.ts";
-import { SYS } from "./linux/syscalls.ts";
+import { RECORD, WORD } from "./linux/machine_code.ts";
 import { type System } from "./system.ts";
 import { type Thread } from "./thread.ts";
 
@@ -17,12 +15,17 @@ const STDOUT = 1;
 const STDERR = 2;
 
 export class CallBuffer {
+  /** The number of wake-ups in the latest flush. */
+  wakes = 0;
   #allowance = 0;
+  readonly #view: DataView;
 
   constructor(
     private readonly page: Block,
     private readonly output: System["output"],
-  ) {}
+  ) {
+    this.#view = new DataView(page.bytes.buffer);
+  }
 
   /**
    * Prepares for a thread that is about to run.
@@ -32,11 +35,8 @@ export class CallBuffer {
    */
   open(thread: Thread, calls: number, until: number): void {
     const { page } = this;
-    const { process, process: { files, spareCode } } = thread;
-    if (spareCode && calls > 0 && thread.call === SYS.write) {
-      process.spareCode = undefined;
-      redirectGoWrites(thread.memory, thread.callAddress, spareCode);
-    }
+    const { files, goCalls } = thread.process;
+    if (calls > 0) goCalls?.redirect(thread.call, thread.callAddress);
     // A call that changes a descriptor stops, so these stay true until then.
     const descriptors = (files.get(STDOUT) === "stdout" ? 1 << STDOUT : 0) |
       (files.get(STDERR) === "stderr" ? 1 << STDERR : 0);
@@ -44,7 +44,7 @@ export class CallBuffer {
     page.setWord(WORD.ALLOWANCE, calls);
     page.setWord(WORD.UNTIL, until);
     page.setWord(WORD.DESCRIPTORS, descriptors);
-    page.setWord(WORD.END, WRITES.START);
+    page.setWord(WORD.END, RECORD.START);
   }
 
   /** The number of calls that the thread has made without stopping. */
@@ -52,16 +52,26 @@ export class CallBuffer {
     return this.#allowance - this.page.word(WORD.ALLOWANCE);
   }
 
-  /** Passes on the buffered output. */
-  flush(): void {
-    const { bytes } = this.page;
+  /** Performs the buffered calls of a thread that has stopped. */
+  flush({ process }: Thread): void {
+    const view = this.#view;
     const end = this.page.word(WORD.END);
-    for (let header = WRITES.START; header < end;) {
-      const stream = bytes[header] === STDOUT ? "stdout" : "stderr";
-      const size = bytes[header + 2] | bytes[header + 3] << 8;
-      const start = header + WRITES.HEADER_SIZE;
-      this.output(stream, bytes.subarray(start, start + size));
-      header = start + size;
+    this.wakes = 0;
+    for (let offset = RECORD.START; offset < end;) {
+      const kind = view.getUint16(offset, true);
+      const data = offset + RECORD.HEADER_SIZE;
+      offset = data + view.getUint16(offset + 2, true);
+      if (kind === RECORD.WAKE) {
+        const address = Number(view.getBigUint64(data, true));
+        process.threads.find(({ wait }) => wait?.futex?.address === address)
+          ?.wake(0);
+        this.wakes++;
+      } else {
+        this.output(
+          kind === STDOUT ? "stdout" : "stderr",
+          this.page.bytes.subarray(data, offset),
+        );
+      }
     }
   }
 }

@@ -16,6 +16,7 @@ import {
 import { CpuBudget } from "./cpu_budget.ts";
 import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
+import { GoCalls } from "./linux/go_calls.ts";
 import { BusyLoop, TracerLimit } from "./linux/libc.ts";
 import { BadAddress } from "./linux/memory.ts";
 import { assembleFilter, installFilter } from "./linux/seccomp.ts";
@@ -147,7 +148,7 @@ export class Machine implements System {
     if (!thread.is64Bit) throw new TracerLimit("it is a 32-bit program");
     this.ioEvents++; // An exec closes descriptors.
     this.timers.removeAfterExec(thread.process);
-    thread.process.spareCode = undefined;
+    thread.process.goCalls = undefined;
     editAuxiliaryVector(
       thread.memory,
       thread.stackPointer,
@@ -155,8 +156,9 @@ export class Machine implements System {
       (vdso) => {
         const page = this.clock.page.mapInto(thread, thread.memory);
         if (page === undefined) return false;
-        thread.process.spareCode = rewriteVdso(thread.memory, vdso, page);
-        return thread.process.spareCode !== undefined;
+        const spare = rewriteVdso(thread.memory, vdso, page);
+        thread.process.goCalls = spare && new GoCalls(thread.memory, spare);
+        return spare !== undefined;
       },
     );
   }
@@ -317,9 +319,9 @@ export class Machine implements System {
     try {
       this.tree.run(thread);
     } finally {
-      buffer.flush();
+      buffer.flush(thread);
     }
-    if (mayStall) stalls.count(buffer.calls);
+    if (mayStall) stalls.count(buffer.calls - buffer.wakes);
     return buffer.calls;
   }
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
+import { type GoCalls } from "./linux/go_calls.ts";
 import { type SharedLocation } from "./linux/mappings.ts";
 import { Memory } from "./linux/memory.ts";
 import { Tracee } from "./linux/tracee.ts";
-import { type SpareCode } from "./linux/vdso.ts";
 
 /** The bytes below the stack pointer, which may hold a call's arguments. */
 const RED_ZONE = 128;
@@ -72,8 +72,8 @@ export class Process {
   leader: Tracee | undefined;
   /** The thread that is suspended until this process execs or exits. */
   vforkParent: Thread | undefined;
-  /** The room for the code that buffers writes, until that has been tried. */
-  spareCode: SpareCode | undefined;
+  /** The changes to the program's code, if its vDSO could be rewritten. */
+  goCalls: GoCalls | undefined;
   hasEnded = false;
   /** The reading of the CPU clocks, in ns. */
   cpuTime = 0;

@@ -20,21 +20,27 @@ export const WORD = {
   /** The difference between the wall clock and the current time, in two parts. */
   WALL_SECONDS: 4,
   WALL_NANOSECONDS: 5,
-  /** The number of writes and readings of the wall clock that need no stop. */
+  /** The number of writes, wake-ups and readings of the wall clock that need no stop. */
   ALLOWANCE: 6,
   /** The time at which that allowance expires. */
   UNTIL: 7,
   /** A bit for each descriptor whose writes may be buffered. */
   DESCRIPTORS: 8,
-  /** The offset of the end of the buffered writes. */
+  /** The offset of the end of the records. */
   END: 9,
 } as const;
 
 /**
- * The buffered writes follow those words. The header of each consists of its
- * descriptor and its size, with 16 bits each.
+ * The records of buffered calls follow those words. The header of each consists
+ * of a descriptor or `WAKE`, and the size of its data, with 16 bits each.
  */
-export const WRITES = { START: 8 * (WORD.END + 1), HEADER_SIZE: 4 } as const;
+export const RECORD = {
+  START: 8 * (WORD.END + 1),
+  HEADER_SIZE: 4,
+  WAKE: 0,
+} as const;
+
+const FUTEX_WAKE_PRIVATE = 129;
 
 /** A bit for each of MONOTONIC, MONOTONIC_RAW, MONOTONIC_COARSE and BOOTTIME. */
 const MONOTONIC_CLOCKS = 0b11010010;
@@ -131,7 +137,7 @@ export const bufferGoWrite = (page: number): number[] => guarded(
   [...loadPage(page),
    0x41, 0x0f, 0xa3, 0x5b, 8 * WORD.DESCRIPTORS,     // bt [r11 + DESCRIPTORS], ebx
    IF.NO_CARRY],
-  [0x48, 0x8d, 0x57, WRITES.HEADER_SIZE,             // lea rdx, [rdi + HEADER_SIZE]
+  [0x48, 0x8d, 0x57, RECORD.HEADER_SIZE,             // lea rdx, [rdi + HEADER_SIZE]
    0x49, 0x03, 0x53, 8 * WORD.END,                   // add rdx, [r11 + END]
    0x48, 0x81, 0xfa, ...int32(PAGE_SIZE), IF.ABOVE], // cmp rdx, PAGE_SIZE
   ifAllowed([
@@ -142,8 +148,32 @@ export const bufferGoWrite = (page: number): number[] => guarded(
     0x48, 0x89, 0xf8,                                // mov rax, rdi
     0x48, 0x89, 0xce,                                // mov rsi, rcx
     0x48, 0x89, 0xf9,                                // mov rcx, rdi
-    0x48, 0x8d, 0x7a, WRITES.HEADER_SIZE,            // lea rdi, [rdx + HEADER_SIZE]
+    0x48, 0x8d, 0x7a, RECORD.HEADER_SIZE,            // lea rdi, [rdx + HEADER_SIZE]
     0xf3, 0xa4,                                      // rep movsb (leaves errno 0 in rcx)
+    0xc3,                                            // ret
+  ]),
+);
+
+/**
+ * Like {@linkcode bufferGoWrite}, for the call of `futex` that wakes one thread.
+ * Its arguments are on the stack. Go checks only that the result is no error.
+ */
+// deno-fmt-ignore
+export const bufferGoWake = (page: number): number[] => guarded(
+  [0x48, 0xb8, ...int32(FUTEX_WAKE_PRIVATE),         // mov rax, the operation
+   ...int32(1),                                      //          and the count
+   0x48, 0x3b, 0x44, 0x24, 16, IF.NOT_ZERO],         // cmp rax, [rsp + 16]
+  [...loadPage(page),
+   0xba, ...int32(RECORD.HEADER_SIZE + 8),           // mov edx, HEADER_SIZE + 8
+   0x49, 0x03, 0x53, 8 * WORD.END,                   // add rdx, [r11 + END]
+   0x48, 0x81, 0xfa, ...int32(PAGE_SIZE), IF.ABOVE], // cmp rdx, PAGE_SIZE
+  ifAllowed([
+    0x49, 0x87, 0x53, 8 * WORD.END,                  // xchg rdx, [r11 + END]
+    0x4c, 0x01, 0xda,                                // add rdx, r11
+    0xc7, 0x02, RECORD.WAKE, 0, 8, 0,                // mov dword [rdx], the header
+    0x48, 0x8b, 0x44, 0x24, 8,                       // mov rax, [rsp + 8]
+    0x48, 0x89, 0x42, RECORD.HEADER_SIZE,            // mov [rdx + HEADER_SIZE], rax
+    0xc7, 0x44, 0x24, 48, ...int32(0),               // mov dword [rsp + 48], 0
     0xc3,                                            // ret
   ]),
 );

@@ -16,7 +16,8 @@ import { ERRNO, SYS } from "./syscalls.ts";
 
 /** The place in a process for further code, and the address of the shared page. */
 export interface SpareCode {
-  readonly address: number;
+  readonly start: number;
+  readonly end: number;
   readonly page: number;
 }
 
@@ -42,6 +43,7 @@ interface Layout {
   readonly functions: ReadonlyMap<string, number>;
   /** The offset of the section headers, which no program needs at run time. */
   readonly spare: number;
+  readonly size: number;
 }
 
 /** The layout of this kernel's vDSO, which is the same in every process. */
@@ -70,7 +72,7 @@ function readLayout(memory: Memory, base: number): Layout {
       functions.set(name, image.getUint32(symbol + ELF.SYMBOL_VALUE, true));
     }
   }
-  return { functions, spare };
+  return { functions, spare, size: bytes.length };
 }
 
 /**
@@ -84,7 +86,7 @@ export function rewriteVdso(
   base: number,
   page: number,
 ): SpareCode | undefined {
-  const { functions, spare } = layout ??= readLayout(memory, base);
+  const { functions, spare, size } = layout ??= readLayout(memory, base);
   const entry = functions.get("__vdso_clock_gettime");
   const offsets = [...functions.values()].sort((a, b) => a - b);
   const hasRoom = offsets
@@ -103,5 +105,5 @@ export function rewriteVdso(
     const offset = functions.get(name);
     if (offset !== undefined) memory.write(base + offset, new Uint8Array(code));
   }
-  return { address: base + spare + reader.length, page };
+  return { start: base + spare + reader.length, end: base + size, page };
 }
