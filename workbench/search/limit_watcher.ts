@@ -13,7 +13,6 @@ import {
 } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";
 
-const NANOSECONDS_PER_MS = 1e6;
 /** The most standard deviations by which the number of requests exceeds its mean. */
 const MAX_DEVIATIONS = 6;
 
@@ -60,8 +59,7 @@ export class LimitWatcher {
       run.concurrency;
   }
 
-  onMessage({ type, packet, time: nanoseconds }: JournalEvent): void {
-    const time = nanoseconds / NANOSECONDS_PER_MS;
+  onMessage({ type, packet, time }: JournalEvent): void {
     if (type === "recv" && isClient(packet.dest)) this.#onReply(packet, time);
     if (type !== "send") return;
     if (isClient(packet.src)) {

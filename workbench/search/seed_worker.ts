@@ -14,7 +14,7 @@ import process from "node:process";
 import { messageOf, traceOf } from "@glomers/maelstrom/basics";
 import { journalLine, Random } from "@glomers/cluster";
 import { linesOf, RunError, stringifyJson } from "@glomers/common";
-import { INSTALLATION } from "@glomers/bundles/installation";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import {
   NodeStuck,
   UncontrolledError,
@@ -45,6 +45,7 @@ import {
 } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { resolveInstalledPackages } from "./installed_packages.ts";
 import { LimitMissed } from "./limit_watcher.ts";
 import { type SeedPoolOptions } from "./pool/options.ts";
 import { MessageStorm } from "./storm_detector.ts";
@@ -123,6 +124,8 @@ export class SeedWorker {
     watcher?: StuckNodeWatcher,
   ): Promise<Verdict | Unusable> {
     machineGuard.start();
+    // The hosts of processes read the real environment.
+    machineGuard.invokeWith(job.run.isExecutable ? undefined : job.run);
     importScope().enter();
     try {
       const isBuiltIn = !isModulePath(job.run.workload);
@@ -365,6 +368,7 @@ export async function work(): Promise<void> {
   const answer = reserveStdout();
   const worker = new SeedWorker();
   observePermissionErrors((error) => worker.denials.addPermissionError(error));
+  if (!IS_PACKAGE) resolveInstalledPackages();
   machineGuard.install();
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();

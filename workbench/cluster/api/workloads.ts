@@ -29,5 +29,5 @@ export {
   published,
   quote,
 } from "../workloads/published.ts";
-export { type Workload } from "../workloads/workload.ts";
+export { createSpec, type Workload } from "../workloads/workload.ts";
 export { FIRST_PROBE_VALUE } from "../workloads/parts/probing.ts";

@@ -24,6 +24,7 @@ import { RpcClient } from "../network/rpc_client.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
 import {
   type ClientContext,
+  createSpec,
   type Workload,
   type WorkloadSpec,
 } from "../workloads/workload.ts";
@@ -97,7 +98,7 @@ export async function executeRun(
 ): Promise<RunRecord> {
   const { scheduler, launcher } = world;
   const random = new Random(options.seed);
-  const spec = workload.create({
+  const spec = createSpec(workload, {
     ...withFlagNames(options),
     random: random.fork("generator"),
   });

@@ -11,6 +11,7 @@ import {
   type Op,
 } from "@glomers/checkers/history";
 import { type Flags, type Values } from "@glomers/flags";
+import { UnusableError } from "../errors.ts";
 import { type Knowledge } from "../knowledge.ts";
 import { type Random } from "@glomers/common/random";
 import { type Completion, failure } from "../completion.ts";
@@ -229,6 +230,35 @@ export interface WorkloadOptions<Own = Readonly<Record<string, unknown>>> {
  */
 export function indefinite(result: Pick<RpcResult, "error">): Completion {
   return { ...failure(result), type: "info" };
+}
+
+/**
+ * Creates the parts of one run. Nothing has checked the types of a user's workload.
+ *
+ * @throws {UnusableError} if a generator has the wrong form
+ */
+export function createSpec(
+  definition: Workload,
+  options: Parameters<Workload["create"]>[0],
+): WorkloadSpec {
+  const spec = definition.create(options);
+  const { generator, finalGenerator } = spec;
+  for (
+    const [name, value] of Object.entries({
+      generator,
+      ...finalGenerator && { finalGenerator },
+    })
+  ) {
+    if (typeof value?.next === "function") continue;
+    const example = name === "generator"
+      ? 'mix(random, () => ({ f: "read" }))'
+      : 'once({ f: "read" })';
+    throw new UnusableError(
+      `The ${name} of the workload ${definition.name} must be an object with a method \`next\`. ` +
+        `Wrap a plain function as { next: yourFunction }, or use ${example} from "glomers/custom".`,
+    );
+  }
+  return spec;
 }
 
 /**

@@ -337,9 +337,11 @@ class StageChecker {
     });
     this.#update({ passesOnFlyIo: await test.#passes() });
     const failure = test.#result.first?.verdict;
+    if (failure === undefined) return;
     // A run without Maelstrom's verdict has reached a limit of the simulator.
-    if (failure === undefined || failure.asMaelstrom !== undefined) return;
-    const note = `fly.io's test could not finish. ${failure.explanation[0]}`;
+    const note = failure.asMaelstrom === undefined
+      ? `fly.io's test could not finish. ${failure.explanation[0]}`
+      : "The node also fails fly.io's test.";
     this.#update({ notes: [...notes, note] });
   }
 

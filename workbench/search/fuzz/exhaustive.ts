@@ -15,7 +15,7 @@ import {
 import { type Seeds } from "../seeds.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
-import { type Workload } from "@glomers/cluster/workloads";
+import { createSpec, type Workload } from "@glomers/cluster/workloads";
 
 /** The settings of an exhaustive search. */
 export interface ExhaustiveOptions {
@@ -63,7 +63,7 @@ const SAMPLES = 200;
 
 /** Returns the types of operation that each client of a run can perform. */
 function operationsOf({ workload, run }: ExhaustiveOptions): string[][] {
-  const { generator } = workload.create({
+  const { generator } = createSpec(workload, {
     ...withFlagNames(run),
     random: new Random(run.seed),
   });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { findChangedCopy, type LibraryCopy } from "./library_copy.ts";
@@ -24,6 +24,7 @@ export interface ProgramImports {
 }
 
 export interface Dependencies {
+  /** The modules, and the folders of the packages. */
   readonly files: readonly string[];
   readonly aliases: readonly Alias[];
   /** The changed copies of the library, by the path of the program. */
@@ -57,8 +58,11 @@ export async function findDependencies(
   programs: readonly string[],
   config: string,
 ): Promise<Dependencies> {
-  const graphs = await Promise.all(
-    programs.map((program) => graphOf(program, config)),
+  const infos = await Promise.all(
+    programs.map((program) => infosOf(program, config)),
+  );
+  const graphs = infos.map((both) =>
+    both.flatMap(({ modules = [] }) => modules)
   );
   const library = join(dirname(config), "lib", sep);
   const copies = new Map<string, LibraryCopy>();
@@ -72,18 +76,41 @@ export async function findDependencies(
   // A module that is missing or malformed has no `local` path. It is listed
   // anyway, so that the worker reports its error and not a denied access.
   const files = modules.flatMap((module) => module.local ?? pathsOf([module]));
-  return { files: [...new Set([...programs, ...files])], aliases, copies };
+  const packages = [
+    ...programs.flatMap(nodeModulesAbove),
+    ...infos.flat().flatMap(cachedPackages),
+  ];
+  return {
+    files: [...new Set([...programs, ...files, ...packages])],
+    aliases,
+    copies,
+  };
+}
+
+/** Returns the folders in which a file's imports look for installed packages. */
+function nodeModulesAbove(path: string): string[] {
+  const parent = dirname(resolve(path));
+  if (parent === path) return [];
+  const folder = join(parent, "node_modules");
+  const own = existsSync(folder) ? [folder, realpathSync(folder)] : [];
+  return [...own, ...nodeModulesAbove(parent)];
+}
+
+/** Returns the folders of the packages in Deno's cache, if a module imports any. */
+function cachedPackages({ modules = [], npmPackages = {} }: Info): string[] {
+  if (!modules.some(({ specifier }) => specifier.startsWith("npm:"))) return [];
+  return Object.values(npmPackages).flatMap(({ localPath }) => localPath ?? []);
 }
 
 /** Lists a program's modules under its own configuration and the worker's. */
-async function graphOf(program: string, config: string): Promise<ModuleInfo[]> {
+function infosOf(program: string, config: string): Promise<Info[]> {
   const project = projectOf(resolve(program));
   const hasOwnConfig = project !== undefined && project !== dirname(config);
-  const graphs = await Promise.all([
-    hasOwnConfig ? modulesOf(program, [], project) : [],
-    modulesOf(program, configFlags(config)),
+  const { href } = pathToFileURL(program);
+  return Promise.all([
+    hasOwnConfig ? denoInfo([href], project) : {},
+    denoInfo([...configFlags(config), href]),
   ]);
-  return graphs.flat();
 }
 
 /** Returns the distinct paths of the modules that are local files. */
@@ -99,15 +126,6 @@ function projectOf(path: string): string | undefined {
   return CONFIG_NAMES.some((name) => existsSync(join(folder, name)))
     ? folder
     : projectOf(folder);
-}
-
-async function modulesOf(
-  program: string,
-  flags: readonly string[],
-  cwd?: string,
-): Promise<readonly ModuleInfo[]> {
-  const { href } = pathToFileURL(program);
-  return (await denoInfo([...flags, href], cwd)).modules ?? [];
 }
 
 /**

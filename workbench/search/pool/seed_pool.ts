@@ -13,7 +13,11 @@ import { NodeStuck, UnsupportedError } from "@glomers/cluster/errors";
 import { Watchdog } from "@glomers/cluster/system";
 import { warn } from "@glomers/terminal";
 import { inOrder, type SeedRunner } from "../seeds.ts";
-import { reportSharedModules } from "./shared_modules.ts";
+import {
+  invocationOf,
+  reportLastingState,
+  reportSharedModules,
+} from "./shared_modules.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 import { performWithFallback } from "./tracer_fallback.ts";
@@ -49,6 +53,7 @@ export class SeedPool implements SeedRunner {
   readonly #setup: Promise<WorkerSetup>;
   /** The `TMPDIR` of workers that trace executables. */
   readonly #temporaryFolder: string | undefined;
+  #hasComparedReplay = false;
   #closed = false;
   #hasTracedPython = false;
 
@@ -169,7 +174,15 @@ export class SeedPool implements SeedRunner {
 
   async #perform(process: SeedProcess, waiting: QueuedJob): Promise<void> {
     const { job, resolve, reject } = waiting;
-    await this.#verdict(process, job).then(resolve, reject);
+    const { sharedInvocation } = process;
+    if (
+      sharedInvocation !== undefined && sharedInvocation !== invocationOf(job)
+    ) {
+      // A package is loaded once, so other inputs require a new worker.
+      this.#queue.unshift(waiting);
+      process.alive = false;
+      await process.kill();
+    } else await this.#verdict(process, job).then(resolve, reject);
     if (process.alive) this.#idle.push(process);
     else this.#processes.delete(process);
   }
@@ -190,7 +203,14 @@ export class SeedPool implements SeedRunner {
         ? new UnsupportedError(verdict.unusable)
         : new UnusableProgram(verdict.unusable);
     }
-    reportSharedModules(verdict.sharedModules ?? []);
+    if (verdict.sharedModules !== undefined) {
+      reportSharedModules(verdict.sharedModules);
+      if (process.sharedInvocation !== undefined && !this.#hasComparedReplay) {
+        this.#hasComparedReplay = true;
+        await this.#compareReplay(process, job, verdict.sharedModules);
+      }
+      process.sharedInvocation = invocationOf(job);
+    }
     for (const note of verdict.stateNotes ?? []) {
       if (!this.#printedNotes.has(note)) warn(`Note: ${note}`);
       this.#printedNotes.add(note);
@@ -200,25 +220,30 @@ export class SeedPool implements SeedRunner {
       : verdict;
   }
 
+  /** Repeats a run in a used worker and in a new one, to find state in packages. */
+  async #compareReplay(
+    used: SeedProcess,
+    job: SeedJob,
+    modules: readonly string[],
+  ): Promise<void> {
+    const replay: SeedJob = { ...quietly(job), want: "hash" };
+    const [later, alone] = await Promise.all([
+      this.#verdict(used, replay),
+      this.runAlone(replay),
+    ]);
+    if (later.hash && alone.hash && later.hash !== alone.hash) {
+      reportLastingState(job.run.seed, modules);
+    }
+  }
+
   /** Repeats a run that has stalled, to find the line of its loop. */
   async #withLoop(
     verdict: Verdict,
-    { run, faultPlan, exploration }: SeedJob,
+    job: SeedJob,
   ): Promise<Verdict> {
     const { timeout } = this.options;
     const loopLimit = Math.min(MAX_LOOP_TIME, timeout * 1000 / 2);
-    const quietRun = {
-      ...run,
-      logStderr: false,
-      logNetSend: false,
-      logNetRecv: false,
-    };
-    const replay = await this.runAlone({
-      run: quietRun,
-      faultPlan,
-      exploration,
-      loopLimit,
-    });
+    const replay = await this.runAlone({ ...quietly(job), loopLimit });
     const { loop } = replay;
     // Unlike the first run, the replay knows which node is running.
     if (loop === undefined) return replay.hasStalled ? replay : verdict;
@@ -260,6 +285,13 @@ export class SeedPool implements SeedRunner {
     return this.close();
   }
 }
+
+/** Returns a job that repeats a run without its output. */
+const quietly = ({ run, faultPlan, exploration }: SeedJob): SeedJob => ({
+  run: { ...run, logStderr: false, logNetSend: false, logNetRecv: false },
+  faultPlan,
+  exploration,
+});
 
 /** @throws {RunError} if the folder cannot be created */
 function makeTemporaryFolder(): string {

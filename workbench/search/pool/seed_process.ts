@@ -39,6 +39,8 @@ function consoleLimitOf({ run }: SeedJob): number {
 /** A worker process, which runs one seed at a time. */
 export class SeedProcess {
   alive = true;
+  /** The inputs with which the worker has loaded shared modules, if it has any. */
+  sharedInvocation: string | undefined;
   #hasEnded = false;
   readonly #process: Deno.ChildProcess;
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;

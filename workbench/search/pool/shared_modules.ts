@@ -5,6 +5,7 @@
  * @module
  */
 import { indent, warn } from "@glomers/terminal";
+import { type SeedJob } from "../verdict.ts";
 
 /** The modules that this command has already reported. */
 const reported = new Set<string>();
@@ -18,5 +19,22 @@ export function reportSharedModules(modules: readonly string[]): void {
     "All simulated nodes and runs share one copy of these modules, so any " +
       "state in them is shared too. Real processes would not share it.\n" +
       indent(unreported.join("\n")),
+  );
+}
+
+/** Identifies the inputs that a package may have read when it was loaded. */
+export const invocationOf = ({ run }: SeedJob): string =>
+  JSON.stringify([run.args, run.disk, run.env]);
+
+/** Warns that a run differed from its replay in a new worker. */
+export function reportLastingState(
+  seed: string,
+  modules: readonly string[],
+): void {
+  warn(
+    `Seed ${seed} sent different messages after other seeds than on its own, ` +
+      "so runs of this program may not replay exactly. The likely cause is " +
+      `state that outlives a run in these modules: ${modules.join(", ")}. ` +
+      "With `simulate --bin`, each node has its own copy.",
   );
 }

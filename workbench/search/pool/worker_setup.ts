@@ -4,7 +4,7 @@
  * @module
  */
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/common";
@@ -40,6 +40,10 @@ export async function prepareWorker(
   ]);
   const flags = [
     ...configFlags(config),
+    // Without this, a `.js` file in a user's `node_modules` is never CommonJS.
+    ...files.some((path) => basename(path) === "node_modules")
+      ? ["--unstable-detect-cjs"]
+      : [],
     // A bundled worker already contains the locked packages. Other workers
     // share modules with their parent but have different V8 flags, so the two
     // would keep replacing each other's entries in the code cache.

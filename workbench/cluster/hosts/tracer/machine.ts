@@ -115,7 +115,10 @@ export class Machine implements System {
    */
   constructor(private readonly options: MachineOptions) {
     this.clock = options.clock;
-    this.output = options.output;
+    this.output = (stream, bytes) => {
+      if (stream === "stdout") this.#cpuBudget.noteOutput();
+      options.output(stream, bytes);
+    };
     this.folders = options.folders;
     this.disk = options.disk;
     this.rejections = options.rejections;
@@ -210,7 +213,7 @@ export class Machine implements System {
     this.#stepStreams = {};
     this.#stalls.beginStep();
     this.#calls = 0;
-    this.#cpuBudget.reset();
+    this.#cpuBudget.beginStep(time);
     let nearTimers = input === undefined ? 0 : NEAR_TIMERS_PER_INPUT;
     while (this.exitStatus === undefined && !this.#isHalted) {
       if (streams.feed()) {

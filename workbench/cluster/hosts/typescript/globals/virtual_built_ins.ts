@@ -5,6 +5,7 @@
  * @module
  */
 import { Buffer } from "node:buffer";
+import { processInvocation } from "./invocation.ts";
 
 type Callback = (...args: unknown[]) => void;
 
@@ -150,6 +151,7 @@ export function virtualBuiltIns(): Record<string, Record<string, unknown>> {
       randomUUID: () => crypto.randomUUID(),
     },
     "node:process": {
+      ...processInvocation,
       hrtime,
       nextTick: (callback: Callback, ...args: unknown[]) =>
         queueMicrotask(() => callback(...args)),

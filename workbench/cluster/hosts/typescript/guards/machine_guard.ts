@@ -14,6 +14,7 @@ import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
 import { hostFeatures } from "../globals/host_features.ts";
+import { denoInvocation } from "../globals/invocation.ts";
 import { currentScope } from "../globals/node_scope.ts";
 import { replace } from "../globals/patch.ts";
 import { virtualBuiltIns } from "../globals/virtual_built_ins.ts";
@@ -30,9 +31,9 @@ import {
   subtleCrypto,
 } from "./web_guard.ts";
 
+export { invokeWith } from "../globals/invocation.ts";
 export { caught, refusals, start, stop } from "./web_guard.ts";
 
-const ARGUMENTS = "node.option() or node.flag()";
 const RANDOMNESS = "crypto.getRandomValues()";
 const LOG = "node.log() or console.error()";
 
@@ -57,7 +58,6 @@ const builtIns: Readonly<Record<string, Guarded>> = {
   ],
   "node:process": [
     [/^getBuiltinModule$/, "import"],
-    [/^argv0?$/, ARGUMENTS],
     [/^(stdin|_*abort|chdir|dlopen|binding|loadEnvFile|p?pid)$/, undefined],
     [/^(cwd|execPath|title|report)$|[eE]xit$|[kK]ill$/, undefined],
     [/[uU]sage$|Memory$|^_?getActive/, undefined],
@@ -75,7 +75,6 @@ const builtIns: Readonly<Record<string, Guarded>> = {
  * not listed, because Deno itself blocks them.
  */
 const denoApis: Guarded = [
-  [/^args$/, ARGUMENTS],
   [/^std(out|err)$/, LOG],
   [/^(stdin|p?pid|memoryUsage|cpuUsage|exit|exitCode|cron)$/, undefined],
   [/^(cwd|execPath|mainModule)$|internal/, undefined],
@@ -268,7 +267,9 @@ export function install(): void {
   }
   // The generated modules must not appear to be inside node_modules, because
   // Deno would then look for them on disk instead of calling the load hook.
+  // It would do the same for a name that could be that of a CommonJS file.
   const prefix = new URL("/glomers/guarded/", import.meta.url).href;
+  const suffix = ".mjs";
   const shared = { guardedExport, guardedModule, library: simulatedLibrary };
   Reflect.set(globalThis, Symbol.for(GLOBAL_KEY), shared);
   registerHooks({
@@ -281,15 +282,18 @@ export function install(): void {
           AsyncLocalStorage.bind(callback);
       }
       if (guardedModules.has(name)) {
-        return { url: prefix + encodeURIComponent(name), shortCircuit: true };
+        return {
+          url: prefix + encodeURIComponent(name) + suffix,
+          shortCircuit: true,
+        };
       }
       return specifier === "glomers"
-        ? { url: prefix + specifier, shortCircuit: true }
+        ? { url: prefix + specifier + suffix, shortCircuit: true }
         : next(specifier, context);
     },
     load(url, context, next) {
       if (!url.startsWith(prefix)) return next(url, context);
-      const name = decodeURIComponent(url.slice(prefix.length));
+      const name = decodeURIComponent(url.slice(prefix.length, -suffix.length));
       const source = name === "glomers" ? sourceOfLibrary() : sourceOf(name);
       return { format: "module", source, shortCircuit: true };
     },
@@ -300,7 +304,11 @@ export function install(): void {
   replace(
     globalThis,
     "Deno",
-    guardedObject(Deno, "Deno", denoApis, { refTimer() {}, unrefTimer() {} }),
+    guardedObject(Deno, "Deno", denoApis, {
+      ...denoInvocation,
+      refTimer() {},
+      unrefTimer() {},
+    }),
   );
   replace(globalThis, "process", guardedModule("node:process"));
   // In the npm package, the bare name refers to the original object.
