@@ -21,7 +21,7 @@ const FILE_FRAME = /[ (](?:file:)?\//;
 
 /** Formats a stack frame to follow an error, with its package if it has one. */
 function describePlace(frame: string): string {
-  const [, local, name = local] = PACKAGE.exec(frame) ?? [];
+  const name = PACKAGE.exec(frame)?.slice(1).join("");
   return `${
     name === undefined ? "" : `in the package ${name}, `
   }${frame.trim()}`;

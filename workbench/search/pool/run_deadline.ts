@@ -26,7 +26,7 @@ const START: SeedProgress = {
  * Checks whether a run has advanced between two reports. A storm does not count
  * if it would exceed the run's limit of messages at its current rate.
  */
-export function hasAdvanced(
+function hasAdvanced(
   run: SeedJob["run"],
   before: SeedProgress,
   after: SeedProgress,

@@ -62,6 +62,19 @@ export const attemptFlags = {
   },
 };
 
+/** The flags of the short help, with their descriptions. */
+export const commonAttemptFlags: Readonly<Record<string, string>> = Object
+  .fromEntries(
+    ([
+      "fly-io-only",
+      "all-seeds",
+      "seed-timeout",
+      "real-time",
+      "verbose",
+    ] as const)
+      .map((name) => [name, attemptFlags[name].help]),
+  );
+
 export interface AttemptOptions extends CheckSettings {
   /** Whether to skip the simulator even if it is available. */
   readonly realTime: boolean;

@@ -11,7 +11,7 @@ import {
 } from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import { challengeSyntax } from "../challenges/options.ts";
-import { attemptFlags, attemptStage } from "./attempt.ts";
+import { attemptFlags, attemptStage, commonAttemptFlags } from "./attempt.ts";
 import { selectStage } from "./select_stage.ts";
 
 const syntax: Command = {
@@ -23,6 +23,7 @@ const syntax: Command = {
     "`--bin FILE`, it runs fly.io's test of that challenge on FILE instead, " +
     "as it does outside a project.",
   flags: attemptFlags,
+  commonFlags: commonAttemptFlags,
   takesPositionals: true,
   explainUnknownFlag,
 };

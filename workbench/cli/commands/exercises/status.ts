@@ -21,6 +21,7 @@ import {
   attemptFlags,
   type AttemptOptions,
   buildAndCheck,
+  commonAttemptFlags,
   hasPassed,
 } from "./attempt.ts";
 import {
@@ -44,6 +45,7 @@ const syntax: Command = {
   examples: ["", "--check"],
   description: "Shows which stages of your project you have passed.",
   flags,
+  commonFlags: { check: flags.check.help, ...commonAttemptFlags },
 };
 
 export const command: CommandModule = {

@@ -14,7 +14,12 @@ import {
 } from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import { SourceWatcher, waitForChange } from "../../project/source_watcher.ts";
-import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
+import {
+  attemptFlags,
+  type AttemptOptions,
+  attemptStage,
+  commonAttemptFlags,
+} from "./attempt.ts";
 import { SOURCE_CHANGED } from "./failed_run.ts";
 import { currentStage, selectStage, stageIds } from "./select_stage.ts";
 import { sourceName } from "./stage_text.ts";
@@ -33,6 +38,7 @@ const syntax: Command = {
     "The default is the current stage of " +
     "your project. Press Ctrl-C to stop.",
   flags: attemptFlags,
+  commonFlags: commonAttemptFlags,
   takesPositionals: true,
 };
 

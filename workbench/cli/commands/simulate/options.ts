@@ -57,7 +57,7 @@ export const DEFAULT_SEEDS = 1000;
 export const SUGGESTED_TRACED_SEEDS = 100;
 
 /** The default CPU time limit of one run, in seconds. */
-export const SEED_TIMEOUT = 60;
+const SEED_TIMEOUT = 60;
 
 /** The number of operations above which memory matters more than speed. */
 const LONG_RUN_OPERATIONS = 500_000;

@@ -37,7 +37,7 @@ export async function buildGoForRaces(
     writeFileSync(join(tools, file), readSource(file));
   }
   const inserter = join(tools, "insert_pauses.go");
-  await runTool(request, ["go", "run", inserter, source, folder]);
+  await runTool(request, ["go", "run", inserter, folder, source]);
   const build = (...flags: string[]): Promise<string> =>
     runTool(request, [
       "go",

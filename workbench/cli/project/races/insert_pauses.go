@@ -2,7 +2,7 @@
 // pauses before it uses a lock, an atomic variable or a channel. Every line
 // keeps its number.
 //
-// Usage: insert_pauses PACKAGE OUTPUT_FOLDER
+// Usage: insert_pauses OUTPUT_FOLDER PACKAGE
 package main
 
 import (
@@ -56,7 +56,7 @@ func (m *module) isLocal() bool {
 }
 
 func main() {
-	program, folder := os.Args[1], os.Args[2]
+	folder, program := os.Args[1], os.Args[2]
 	list := exec.Command("go", "list", "-buildvcs=false", "-deps", "-export", "-json", program)
 	list.Stderr = os.Stderr
 	listing, err := list.Output()

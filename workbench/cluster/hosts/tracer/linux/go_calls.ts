@@ -55,7 +55,7 @@ const FUNCTION_SIZE = 64;
 const TARGET = 56;
 const PADDING = 0xcc;
 
-/** The redirections in one address space. */
+/** The redirected functions of one address space. */
 export class GoCalls {
   readonly #inspected = new Set<number>();
   #free: number;

@@ -7,6 +7,8 @@
 import { PAGE_SIZE } from "./shared_page.ts";
 import { SYS } from "./syscalls.ts";
 
+// cspell:ignore movsb
+
 /** The indices of the 64-bit words in the shared page. */
 export const WORD = {
   /** The current time, in ns. */
