@@ -1,6 +1,6 @@
 /**
  * Measures how long a user waits: for the checks of ordinary Go answers, and for
- * the first command in a new clone. Release 1.3.0 runs in turn with this
+ * the first command in a new clone. An earlier release runs in turn with this
  * version, so that both meet the same load. It is read from Git's history.
  *
  * @module
@@ -15,7 +15,7 @@ import { flyIoFlags } from "@glomers/search/exercises";
 import { folderWith } from "@glomers/test-support/system";
 import { atMost, noTarget, type Row } from "./row.ts";
 
-const BASELINE = { commit: "126f4e3e", name: "1.3.0" };
+const BASELINE = "126f4e3e";
 const STAGES = ["3c", "3d", "4", "5b", "6b", "7b"];
 /** The number of measurements of which the median counts. */
 const ROUNDS = 3;
@@ -68,7 +68,7 @@ function ratio(
   area: string,
   figure: string,
   [ours, theirs]: readonly number[],
-  peer: string = BASELINE.name,
+  peer: string = BASELINE,
 ): Omit<Row, "target" | "pass"> {
   const sides = {
     ours: `${ours.toFixed(1)} s`,
@@ -86,7 +86,7 @@ function ratio(
 
 export async function* stageRows(): AsyncGenerator<Row> {
   using folder = folderWith({});
-  const clones = [INSTALLATION, await checkOut(BASELINE.commit, folder.path)];
+  const clones = [INSTALLATION, await checkOut(BASELINE, folder.path)];
   secondsOf(INSTALLATION, "new go project", folder.path);
   const project = join(folder.path, "project");
   const check = (clone: string, id: string): number => {
@@ -128,7 +128,7 @@ export async function* firstCommandRows(): AsyncGenerator<Row> {
   const [first, second, oldFirst, oldSecond] = await medians(async () => {
     using folder = folderWith({});
     const times: number[] = [];
-    for (const commit of ["HEAD", BASELINE.commit]) {
+    for (const commit of ["HEAD", BASELINE]) {
       const clone = await checkOut(commit, folder.path);
       const run = (): number => secondsOf(clone, README_EXAMPLE, clone, 1);
       times.push(run(), run());

@@ -58,6 +58,7 @@ function recipeOf(name: BundleEntry): Recipe {
         platform: "browser",
         // The language service requires these only under Node.js.
         external: ["fs", "path"],
+        supported: { using: false },
         jsx: "automatic",
         jsxImportSource: "preact",
         minify: true,

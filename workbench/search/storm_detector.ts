@@ -8,26 +8,8 @@ import { isClient } from "@glomers/checkers/history";
 import { formatTime } from "@glomers/analysis/explanation";
 import { type JournalEvent } from "@glomers/cluster";
 import { ProgramError } from "@glomers/cluster/loader";
-import { type SimulatedRun } from "@glomers/cluster/options";
 import { describeTypes, SAMPLE } from "./message_types.ts";
 import { lineIn, senderStack } from "./sender_stack.ts";
-
-/** The number of messages that the nodes may send in even the smallest run. */
-export const MIN_MESSAGE_LIMIT = 300_000;
-/**
- * The number of messages that the nodes may send per operation and pair of
- * nodes. Flooding with acknowledgments needs two.
- */
-const MESSAGES_PER_PAIR = 8;
-
-/** Returns the number of messages that the nodes may send in a stage's run. */
-export const messageLimit = (
-  { nodeIds, rate, timeLimitSeconds }: SimulatedRun,
-): number =>
-  Math.max(
-    MIN_MESSAGE_LIMIT,
-    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimitSeconds,
-  );
 
 /** The error that ends a run with too many messages. */
 export class MessageStorm extends ProgramError {}

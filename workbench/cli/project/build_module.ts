@@ -10,7 +10,7 @@ import { RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { buildProgram } from "../build/build_program.ts";
 import { type WasiBuild } from "./languages.ts";
-import { type NodeFiles } from "./node_target.ts";
+import { type NodeFiles } from "./node_files.ts";
 
 /**
  * Builds a node whose native build has succeeded. The module is kept beside the

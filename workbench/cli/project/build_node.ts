@@ -5,15 +5,14 @@
  * @module
  */
 import { spawn, type SpawnOptions, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
 import { quoted } from "@glomers/flags";
-import { isFile } from "@glomers/cluster/search-path";
 import { PROJECT_FILE } from "./find_project.ts";
 import { type Toolchain } from "./languages.ts";
-import { type NodeTarget, OUTPUT_FOLDER } from "./node_target.ts";
+import { hasSource, type NodeTarget, OUTPUT_FOLDER } from "./node_target.ts";
 import { type Project } from "./project.ts";
 
 type BuildOptions = SpawnOptions & { readonly signal: AbortSignal };
@@ -50,8 +49,8 @@ export async function buildNode(
   }
   // The project's build command may have created the files.
   const target = build === undefined ? planned : project.targetOf(id);
-  const { source, program, folder } = target;
-  if (!(source === program ? isFile : existsSync)(source)) {
+  const { program, folder } = target;
+  if (!hasSource(target)) {
     throw new RunError(describeMissing(target));
   }
   if (language.toolchain === undefined) return program;

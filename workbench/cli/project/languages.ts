@@ -8,7 +8,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type TemplateId } from "@glomers/exercises/service-calls";
 import { findCargoSource } from "../build/cargo_binaries.ts";
-import { type NodeFiles } from "./node_target.ts";
+import { type NodeFiles } from "./node_files.ts";
 import { buildGoForRaces } from "./races/go_build.ts";
 import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
 import { buildRustForRaces } from "./races/rust_build.ts";

@@ -14,22 +14,11 @@ import {
 } from "node:path";
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
 import { ANY_LANGUAGE, type Language } from "./languages.ts";
+import { type NodeFiles } from "./node_files.ts";
 import { entryFor, type ProgramEntries } from "./program_entries.ts";
 
 /** The folder for the executables of Go packages that a project file names. */
 export const OUTPUT_FOLDER = ".glomers";
-
-/** The files of a node. All paths are absolute. */
-export interface NodeFiles {
-  /** The folder in which the toolchain runs. */
-  readonly folder: string;
-  /** The toolchain's name for the node: a package, a binary or a script. */
-  readonly unit: string;
-  /** The file or the folder that the user edits. */
-  readonly source: string;
-  /** The file that runs as a node. */
-  readonly program: string;
-}
 
 /** The node of a stage, and how to build and start it. */
 export interface NodeTarget extends NodeFiles {
@@ -120,6 +109,10 @@ function toolchainFiles(
     program: join(folder, language.program(name)),
   };
 }
+
+/** Checks whether a node's source exists. Only a toolchain can build a folder. */
+export const hasSource = ({ source, program }: NodeFiles): boolean =>
+  source === program ? isFile(source) : existsSync(source);
 
 /** Returns a note for each argument that is a relative path in the project. */
 export function relativePathNotes(

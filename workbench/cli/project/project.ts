@@ -8,13 +8,12 @@ import { join } from "node:path";
 import process from "node:process";
 import { UsageError } from "@glomers/flags";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
-import { isFile } from "@glomers/cluster/search-path";
 import { RunError } from "@glomers/common";
 import { calledAs } from "@glomers/flags/command";
 import type { Level } from "@glomers/search/exercises";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { formatLanguages, type Language, languages } from "./languages.ts";
-import { locateNode, type NodeTarget } from "./node_target.ts";
+import { hasSource, locateNode, type NodeTarget } from "./node_target.ts";
 import { findEntryMistake, type ProgramEntries } from "./program_entries.ts";
 
 /** The learner's progress in one stage. */
@@ -114,12 +113,13 @@ export class Project {
     return locateNode(id, this.root, this.language, programs, build);
   }
 
-  /** Checks whether a node is named or exists, or whether a build may create it. */
-  hasProgram({ origin, source, build }: NodeTarget): boolean {
-    if (origin !== "starter") return origin === "named";
-    const buildsEveryNode = build !== undefined &&
-      this.layout.programs === undefined;
-    return buildsEveryNode || isFile(source);
+  /** Checks whether a node exists, or whether a build may create it. */
+  hasProgram(target: NodeTarget): boolean {
+    const { origin, build } = target;
+    if (origin === "blank") return false;
+    const isBuilt = build !== undefined &&
+      (origin === "named" || this.layout.programs === undefined);
+    return isBuilt || hasSource(target);
   }
 
   progressOf(stage: string): StageRecord {

@@ -6,7 +6,7 @@
  * @module
  */
 import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { errorCodeOf } from "@glomers/common/files";
 import { RunError } from "@glomers/common";
 import { ANY_LANGUAGE } from "./languages.ts";
@@ -86,7 +86,11 @@ function stampsOf(project: Project): Stamps {
     // The change starts a check, which reports the mistake.
     stamps.set("layout", error.message);
   }
-  for (const path of listFiles(project.root, sourceFiles)) {
+  const { root, language } = project;
+  // The builds of a toolchain must not start another check.
+  const built = join(root, dirname(language.program("-")));
+  for (const path of listFiles(root, sourceFiles)) {
+    if (built !== root && dirname(path) === built) continue;
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats) stamps.set(path, `${stats.mtimeMs} ${stats.size}`);
   }

@@ -347,7 +347,6 @@ Deno.test("simulate: a program has no permissions, and the error names the denie
     ],
     ["net", "await Deno.connect({ port: 8000 })", inHandler],
     ["net", "Deno.listen({ port: 0 })", atImport],
-    ["env", 'Deno.env.get("HOME")', inHandler],
     ["run", 'await new Deno.Command("true").output()', atStart],
     ["sys", "Deno.hostname()", inHandler],
   ] as const).map(([permission, code, place], i) => {

@@ -23,7 +23,7 @@ import {
   reduceFailure,
   type ReduceOptions,
 } from "../reduce_failure.ts";
-import { messageLimit, MIN_MESSAGE_LIMIT } from "../storm_detector.ts";
+import { messageLimit, MIN_MESSAGE_LIMIT } from "../message_limit.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type Level, type StageResult } from "./stage_result.ts";
 
@@ -341,7 +341,9 @@ class StageChecker {
     // A run without Maelstrom's verdict has reached a limit of the simulator.
     const note = failure.asMaelstrom === undefined
       ? `fly.io's test could not finish. ${failure.explanation[0]}`
-      : "The node also fails fly.io's test.";
+      : `The node also fails fly.io's test${
+        failure.kinds.length > 0 ? ` (${failure.kinds.join(", ")})` : ""
+      }.`;
     this.#update({ notes: [...notes, note] });
   }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { isMessageStorm, type SeedProgress } from "../seed_progress.ts";
-import { messageLimit } from "../storm_detector.ts";
+import { messageLimit } from "../message_limit.ts";
 import { type SeedJob } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 

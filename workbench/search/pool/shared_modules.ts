@@ -35,6 +35,7 @@ export function reportLastingState(
     `Seed ${seed} sent different messages after other seeds than on its own, ` +
       "so runs of this program may not replay exactly. The likely cause is " +
       `state that outlives a run in these modules: ${modules.join(", ")}. ` +
-      "With `simulate --bin`, each node has its own copy.",
+      "To give each node its own copy, make the program an executable script " +
+      "that calls run(), and pass it to `simulate --bin`.",
   );
 }

@@ -98,12 +98,17 @@ export async function checkBySimulation(
       kinds: [],
       isAborted: false,
     };
+    const progress = new StageProgress("Storing the run for its report");
     // Unlike a failure, this run is not worth waiting for after an interruption.
     const stored = await replayIntoStore(
       miss ? { run: overLimit.run, verdict: expected } : overLimit,
-      (options) => openPool({ ...options, signal }),
+      (options) =>
+        openPool({ ...options, signal, onProgress: progress.showRun }),
     )
-      .finally(() => signal.throwIfAborted());
+      .finally(() => {
+        progress.erase();
+        signal.throwIfAborted();
+      });
     for (const text of formatFindings(stored.verdict.findings, settings)) {
       inform(`\n${text}`);
     }

@@ -11,9 +11,10 @@ import { formatBar, ProgressLine } from "@glomers/terminal/streams";
 export class StageProgress extends ProgressLine {
   #activity: string | undefined;
 
-  constructor() {
+  constructor(activity: string = "Starting the simulator") {
     super();
-    this.draw("Starting the simulator");
+    this.#activity = activity;
+    this.draw(activity);
   }
 
   show({ status, seeds }: StageResult): void {

@@ -14,6 +14,7 @@ import {
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
+import { describeMissing } from "../../project/build_node.ts";
 import { PROJECT_FILE } from "../../project/find_project.ts";
 import { Project, type StageRecord } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
@@ -102,6 +103,10 @@ function formatStatus(project: Project): string {
         missing.join(", ")
       }. You can name their programs in ${PROJECT_FILE}.`,
     ),
+    ...targets.filter(({ origin, stage }) =>
+      origin === "named" && missing.includes(stage)
+    )
+      .map((target) => wrap(describeMissing(target))),
     ...lower.map(({ stage }) =>
       wrap(`~ ${stage.id}: ${describeStrictness(stage)}`)
     ),

@@ -44,6 +44,8 @@ export async function buildGoForRaces(
       "build",
       ...flags,
       "-buildvcs=false",
+      // Reports need no data for debuggers, which is slow to link.
+      "-ldflags=-w",
       `-overlay=${join(folder, "overlay.json")}`,
       `-o=${program}`,
       source,

@@ -18,7 +18,7 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { signalGroup } from "@glomers/cluster/system";
-import { type NodeFiles } from "../node_target.ts";
+import { type NodeFiles } from "../node_files.ts";
 
 /** The folder of the Go and Rust code that adds the pauses. */
 const SOURCES = join(INSTALLATION, "workbench/cli/project/races");

@@ -57,6 +57,7 @@ Deno.test("adoption: a stage's fields replace those of its challenge", async () 
     },
     "3e": { args: ["$& slow"], env: { STAGE: "{stage}" } },
     "4": { program: "sh" },
+    "5a": { program: "./missing" },
   });
   const project = new Project(folder.path);
   for (const stage of ["3d", "3e"]) project.record(stage, { passed: true });
@@ -65,6 +66,10 @@ Deno.test("adoption: a stage's fields replace those of its challenge", async () 
   assert.deepEqual([args, env], [["$& slow"], ["STAGE=3e"]]);
   assert.equal(await buildNode(project, "3e", signal), `${folder.path}/3e`);
   assert.match(`${await buildNode(project, "4", signal)}`, /bin\/sh$/);
+  const present = ["3d", "4", "5a", "6a"].filter((id) =>
+    project.hasProgram(project.targetOf(id))
+  );
+  assert.deepEqual(present, ["3d", "4"]);
   // Another program has passed 3e, so the limits of 3d still apply.
   assert.ok(stagesToRecheck(project)[0].stage.benchmark.limits);
 });
@@ -101,6 +106,18 @@ Deno.test("adoption: watch notices new programs, but not progress", () => {
     seen.add(watcher.fingerprint());
   }
   assert.equal(seen.size, 3);
+});
+
+Deno.test("adoption: watch follows any file of a program, but not Go's output", () => {
+  using folder = repository("go", { "1": { program: "a.rb" } }, {
+    "bin/txn": "",
+  });
+  const watcher = new SourceWatcher(new Project(folder.path));
+  const before = watcher.fingerprint();
+  Deno.writeTextFileSync(join(folder.path, "bin/txn"), "built");
+  assert.equal(watcher.fingerprint(), before);
+  Deno.writeTextFileSync(join(folder.path, "a.rb"), "saved");
+  assert.notEqual(watcher.fingerprint(), before);
 });
 
 Deno.test("task: the runs are those that the stage's program gets", () => {

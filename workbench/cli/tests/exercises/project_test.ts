@@ -56,7 +56,7 @@ Deno.test("new: a usage error exits with 2 and writes nothing", {
   ignore: !TRIES_ALL,
 }, async () => {
   using folder = folderWith({ "full/notes": "" });
-  for (const args of ["go full", "go full/notes", "java empty", "go"]) {
+  for (const args of ["python full", "go full/notes", "java empty", "go"]) {
     const { code, text } = await shell(`"$GLOMERS" new ${args}`, folder.path);
     assert.equal(code, 2, text);
   }

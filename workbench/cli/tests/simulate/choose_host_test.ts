@@ -75,16 +75,14 @@ Deno.test("choose host: exactly one of --bin and --program is required", async (
 });
 
 Deno.test("choose host: a flag is refused only by the host that cannot honor it", async () => {
-  for (
-    const [flag, value, refusedBy] of [
-      ["--disk-size", "100", "process"],
-      ["--env", "A=b", "typescript"],
-    ] as const
-  ) {
-    const run = parseSimulateOptions(["--bin", "a", "--disk", flag, value]);
-    assertMentions(await rejection(() => checkFlags(run, refusedBy)), flag);
-    checkFlags(run, "wasi");
-  }
+  const flags = "--bin a --disk --disk-size 100 --env A=b";
+  const run = parseSimulateOptions(flags.split(" "));
+  assertMentions(
+    await rejection(() => checkFlags(run, "process")),
+    "--disk-size",
+  );
+  checkFlags(run, "wasi");
+  checkFlags(run, "typescript");
 });
 
 Deno.test({

@@ -14,7 +14,7 @@ import {
 } from "@glomers/search/exercises";
 import { type Explanation } from "@glomers/analysis/explanation";
 import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
-import { messageLimit } from "@glomers/search/storms";
+import { messageLimit } from "@glomers/search/message-limit";
 import {
   type ErrorReport,
   internalErrorReport,

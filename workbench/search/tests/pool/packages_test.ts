@@ -20,7 +20,7 @@ const projectWith = (inner: string) =>
     "node_modules/@scope/inner/data": "own file",
     "node.js": `import { answer } from "outer";
       export default (node) => node.serve("echo", {
-        echo: ({ echo }) => ({ type: "echo_ok", echo, ...answer(node) }),
+        echo: async ({ echo }) => ({ type: "echo_ok", echo, ...await answer() }),
       });`,
   });
 
@@ -45,6 +45,21 @@ Deno.test("packages: they see each run's arguments and variables, and their file
       `"own file|--client-timeout=5000|A,${value}|"`,
     );
   }
+});
+
+Deno.test("packages: they can require JSON, and compile WebAssembly in a handler", async () => {
+  using folder = projectWith(`
+    const { name } = require("./package.json");
+    exports.answer = async () => {
+      const module = await WebAssembly.compile(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+      await WebAssembly.instantiate(module);
+      return name === "@scope/inner" ? {} : { echo: name };
+    };`);
+  const program = `${folder.path}/node.js`;
+  await using pool = poolFor(program);
+  const run = runWith(`${ECHO} --availability total`, program, "a");
+  const { valid, explanation } = await pool.run({ run });
+  assert.equal(valid, true, explanation.join());
 });
 
 Deno.test("packages: a refusal names the package and the call", async () => {

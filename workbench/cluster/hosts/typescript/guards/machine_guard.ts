@@ -19,6 +19,7 @@ import { currentScope } from "../globals/node_scope.ts";
 import { replace } from "../globals/patch.ts";
 import { virtualBuiltIns } from "../globals/virtual_built_ins.ts";
 import { installVirtualGlobals } from "../globals/virtual_globals.ts";
+import { compileWebAssemblyAtOnce } from "../globals/web_assembly.ts";
 import { simulatedLibrary } from "../loader/simulated_library.ts";
 import {
   type Alternative,
@@ -258,6 +259,7 @@ function connectStdout(): void {
  */
 export function install(): void {
   installVirtualGlobals();
+  compileWebAssemblyAtOnce();
   const replacements = virtualBuiltIns();
   for (const [name, guarded] of Object.entries(builtIns)) {
     guardedModules.set(
@@ -292,6 +294,10 @@ export function install(): void {
         : next(specifier, context);
     },
     load(url, context, next) {
+      if (url.endsWith(".json") && context.conditions.includes("require")) {
+        // Once a hook exists, Deno would evaluate the file as JavaScript.
+        return { ...next(url, context), format: "json" };
+      }
       if (!url.startsWith(prefix)) return next(url, context);
       const name = decodeURIComponent(url.slice(prefix.length, -suffix.length));
       const source = name === "glomers" ? sourceOfLibrary() : sourceOf(name);

@@ -63,7 +63,6 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   // Properties of the machine or the process.
   ["process.cwd()", "process.cwd()"],
   ["process.cwd()", "cwd()"],
-  ["process.argv", "process.argv.length"],
   ["process.execPath", "process.execPath"],
   ["process.title", "process.title"],
   ["process.report", "process.report"],
@@ -74,7 +73,6 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.cwd()", "Deno.cwd()"],
   ["Deno.execPath()", "Deno.execPath()"],
   ["Deno.mainModule", "Deno.mainModule"],
-  ["Deno.args", "Deno.args"],
   ["Deno.pid", "Deno.pid"],
 ];
 
