@@ -177,10 +177,12 @@ export class Supervisor {
    * @param reason a clause that follows "because"
    */
   abandoned(reason: string): void {
+    this.unsupported(this.#describeAbandonment(reason));
+  }
+
+  #describeAbandonment(reason: string): string {
     const seconds = (this.host.now() / 1000).toFixed(3);
-    this.unsupported(
-      `The simulator stopped node ${this.id} at ${seconds} s, because ${reason}.`,
-    );
+    return `The simulator stopped node ${this.id} at ${seconds} s, because ${reason}.`;
   }
 
   /**
@@ -190,15 +192,14 @@ export class Supervisor {
    */
   stuck(activity: string): void {
     const { failed, unsupported = failed, stuck = unsupported } = this.events;
-    const seconds = (this.host.now() / 1000).toFixed(3);
-    stuck(
-      `The simulator stopped node ${this.id} at ${seconds} s, because it is stuck: ` +
-        `${activity} without waiting for input, a lock or a timer. ` +
-        `${
-          describeLastReceived(this.#lastReceived)
-        } Virtual time advances only ` +
-        `while all threads wait, so a busy loop cannot be simulated.${this.#logEvidence}`,
-    );
+    const sentences = [
+      this.#describeAbandonment(
+        `it is stuck: ${activity} without waiting for input, a lock or a timer`,
+      ),
+      describeLastReceived(this.#lastReceived),
+      "Virtual time advances only while all threads wait, so a busy loop cannot be simulated.",
+    ];
+    stuck(sentences.join(" ") + this.#logEvidence);
   }
 
   /** The last lines of the latest incarnation's log. */

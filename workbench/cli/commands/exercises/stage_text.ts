@@ -162,6 +162,9 @@ function formatFigure(key: keyof Figures, value: number): string {
     : `${Math.round(value)} ms`;
 }
 
+const benchmarkHeading = (flags: string): string =>
+  `Performance in a separate run without faults (${flags}):`;
+
 /** Says why a benchmark ended early. */
 export function formatMiss(
   { id, benchmark: { flags, limits = {} } }: Stage,
@@ -174,7 +177,7 @@ export function formatMiss(
     } after its acknowledgment.`
     : "The nodes had already sent more messages than that allows for the whole run.";
   return [
-    `Performance in a separate run without faults (${flags}):`,
+    benchmarkHeading(flags),
     wrap(
       `The run was stopped at ${
         (time / 1000).toFixed(1)
@@ -211,7 +214,7 @@ export function formatFigures(
     ? "the time until a value appears in every read"
     : "the time until a client receives the reply";
   return [
-    `Performance in a separate run without faults (${flags}):`,
+    benchmarkHeading(flags),
     indent(table.join("\n")),
     `Latency is ${latency}.`,
   ].join("\n");

@@ -314,11 +314,10 @@ export class Machine implements System {
     if (mayStall) {
       const calls = Math.min(restOfSlice, stalls.callsLeft);
       buffer.open(thread, calls, Number.MAX_SAFE_INTEGER);
-    } else {buffer.open(
-        thread,
-        mayBuffer ? restOfSlice : 0,
-        Math.ceil(stalls.quietUntil),
-      );}
+    } else {
+      const calls = mayBuffer ? restOfSlice : 0;
+      buffer.open(thread, calls, Math.ceil(stalls.quietUntil));
+    }
     try {
       this.tree.run(thread);
     } finally {
