@@ -19,23 +19,25 @@ let site: Site | undefined;
 
 Deno.test.afterAll(async () => await site?.[Symbol.asyncDispose]());
 
-/**
- * Opens a run in the lab and waits until it is ready to play.
- *
- * @param flags the flags of `simulate`
- */
-async function play(
-  flags: string,
-  settings?: PageSettings,
-): Promise<Opened> {
-  const shown = await show((site ??= new Site()).addressOf(flags), settings);
-  await timeOf(shown.page).waitFor();
-  return shown;
+/** Waits until a run is ready to play, or reports what the page shows instead. */
+async function waitForRun({ page, problems }: Opened): Promise<void> {
+  try {
+    await timeOf(page).waitFor();
+  } catch (cause) {
+    const texts = await page.locator("[role=alert], .run-summary")
+      .allInnerTexts();
+    throw new Error(
+      ["the lab shows no run", ...texts, ...problems].join("\n"),
+      { cause },
+    );
+  }
 }
 
 /**
  * Defines a test that opens a run in the lab and requires that the page logs no
  * errors.
+ *
+ * @param flags the flags of `simulate`
  */
 export function testRun(
   name: string,
@@ -44,7 +46,9 @@ export function testRun(
   settings?: PageSettings & TestSettings,
 ): void {
   testPage(name, async (t) => {
-    await using shown = await play(flags, settings);
+    site ??= new Site();
+    await using shown = await show(site.addressOf(flags), settings);
+    await waitForRun(shown);
     await look(shown.page, t);
     assert.deepEqual(shown.problems, []);
   }, settings);

@@ -186,10 +186,10 @@ export class Runner {
     // Runs are deterministic, so repeat this run to find where it hangs. In the
     // repeated run, the worker reports every message delivery, starting at the
     // virtual time of the first run's last progress report, and times each loop.
+    // If the machine was merely busy, this run ends and is the job's result.
     this.#current = undefined;
     this.run({
       ...job,
-      wantsDocument: undefined,
       reportDeliveriesFrom: time,
       loopLimit: timeout / 2,
     }, options)

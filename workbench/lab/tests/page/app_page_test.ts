@@ -282,3 +282,18 @@ testRun(
   // The delay is longer than the inactivity timeout.
   { before: inWorkers("rest(6000);"), isForCi: true },
 );
+
+testRun(
+  "lab: a run is shown if its worker stalls once, as on a busy machine",
+  broadcast,
+  async (page) => {
+    await seeVerdict(page, "valid");
+    assert.equal(await page.getByRole("alert").count(), 0);
+  },
+  {
+    before: inWorkers(`addEventListener("message", ({ data }) => {
+      if (data.id === 1) rest(60_000);
+    });`),
+    isForCi: true,
+  },
+);
