@@ -14,6 +14,8 @@ import { type BundleKey, type Manifest, stampOf } from "./manifest.ts";
 export interface DenoGraph {
   readonly modules: readonly {
     readonly specifier: string;
+    /** The module's file, unless it is missing or malformed. */
+    readonly local?: string;
     readonly npmPackage?: string;
     readonly dependencies?: readonly {
       readonly specifier: string;

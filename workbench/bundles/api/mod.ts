@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { MIN_AGE, type Recipe, runDeno } from "../build.ts";
+export { type DenoGraph, MIN_AGE, type Recipe, runDeno } from "../build.ts";
 export {
   bundle,
   type BundleEntry,

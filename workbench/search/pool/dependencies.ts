@@ -6,6 +6,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { DenoGraph } from "@glomers/bundles";
 import { findChangedCopy, type LibraryCopy } from "./library_copy.ts";
 
 /** An import that a project's configuration redirects. */
@@ -31,15 +32,9 @@ export interface Dependencies {
   readonly copies: ReadonlyMap<string, LibraryCopy>;
 }
 
-/** A module in the output of `deno info`. */
-interface ModuleInfo {
-  readonly specifier: string;
-  readonly local?: string;
-  readonly dependencies?: readonly {
-    readonly specifier: string;
-    readonly code?: { readonly specifier?: string };
-  }[];
-}
+/** The output of `deno info`, which is empty if that command fails. */
+type Info = Partial<DenoGraph>;
+type ModuleInfo = DenoGraph["modules"][number];
 
 /** Matches the names of the modules that the worker provides. */
 const PROVIDED = /^(?:glomers|@glomers|@gossip-glomers)(?:\/|$)/;
@@ -140,11 +135,6 @@ export async function compilerFolders(config: string): Promise<string[]> {
   return Object.values(npmPackages).flatMap(({ name, localPath }) =>
     name === "typescript" ? localPath ?? [] : []
   );
-}
-
-interface Info {
-  readonly modules?: readonly ModuleInfo[];
-  readonly npmPackages?: Record<string, { name: string; localPath?: string }>;
 }
 
 async function denoInfo(args: readonly string[], cwd?: string): Promise<Info> {
