@@ -60,8 +60,9 @@ export class Tab {
   #isOwn: (url: string) => boolean = () => true;
 
   private constructor(private readonly page: Page) {
-    // The timeout is long because the machine may be busy.
-    page.setDefaultTimeout(TIMEOUT);
+    // The timeout is long because the machine may be busy. Popups inherit it
+    // from the context.
+    page.context().setDefaultTimeout(TIMEOUT);
     page.on("console", (message) => {
       if (["error", "warning"].includes(message.type())) {
         this.#complaints.push(`${message.type()}: ${message.text()}`);

@@ -1,17 +1,17 @@
 /**
- * Defines browser tests, which all share one browser.
+ * Defines browser tests. The tests of one thread share a browser.
  *
  * @module
  */
 import assert from "node:assert/strict";
-import { type Browser, type Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { type Opened, type PageSettings, Tab } from "./chromium.ts";
-import { connect } from "./shared_browser.ts";
+import { startBrowser, type TestBrowser } from "./test_browser.ts";
 import { needs, type Tool } from "../system/requirements.ts";
 
-let browser: Promise<Browser> | undefined;
+let started: Promise<TestBrowser> | undefined;
 
-Deno.test.afterAll(async () => await (await browser)?.close());
+Deno.test.afterAll(async () => await (await started)?.stop());
 
 /**
  * Unused tabs. Navigating an existing tab is much faster than opening a new
@@ -24,7 +24,8 @@ export async function show(
   path: string | URL,
   settings: PageSettings = {},
 ): Promise<Opened> {
-  const tab = idle.pop() ?? await Tab.in(await (browser ??= connect()));
+  const { browser } = await (started ??= startBrowser());
+  const tab = idle.pop() ?? await Tab.in(browser);
   return await tab.open(path, settings, async () => {
     await tab.clear();
     idle.push(tab);

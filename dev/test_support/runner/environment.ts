@@ -18,7 +18,7 @@ const FIXED: Readonly<Record<string, string>> = {
 const INHERITED: readonly RegExp[] = [
   // The settings of the test suite
   /^(TRIES|PROPERTY_SEED|UPGRADE_SEEDS)$/,
-  /^(REQUIRE_TOOLS|TEST_BROWSER|GLOMERS_NO_BUNDLE)$/,
+  /^(REQUIRE_TOOLS|GLOMERS_NO_BUNDLE)$/,
   // The locations of tools and caches
   /^(PATH|LD_LIBRARY_PATH|HOME|USER|TMPDIR|\w+_HOME|\w+_ROOT)$/,
   /^(DENO|RUSTUP|ASDF|MISE|NIX)_/,

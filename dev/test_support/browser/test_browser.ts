@@ -1,29 +1,30 @@
 /**
- * Shares one headless Chromium among all test files of a `deno test` process,
- * so that the browser compiles each page's scripts only once.
+ * Starts a headless Chromium for the tests of one thread.
+ *
+ * Threads must not share a browser. Chromium holds each new page and worker
+ * until every connected Playwright has resumed it, so a thread that is busy
+ * with another test would stall the pages of all threads.
  *
  * @module
  */
 import { type Browser, chromium } from "playwright-core";
-import { CHROMIUM, FLAGS } from "./chromium.ts";
+import { CHROMIUM, FLAGS, TIMEOUT } from "./chromium.ts";
 import { read, until } from "../system/processes.ts";
 
 /**
- * The environment variable that passes the browser's folder to other threads.
- */
-const VARIABLE = "TEST_BROWSER";
-
-/**
- * A shell script that runs the browser until process $0 exits, and then removes
- * the folder $1. It survives the signals that a terminal or a timeout sends to
- * the whole process group, so that it can still clean up.
+ * A shell script that runs the browser until process $0 exits or the file
+ * $1/stop appears, and then removes the folder $1. It survives the signals that
+ * a terminal or a timeout sends to the whole process group, so that it can
+ * still clean up.
  */
 const WATCH = `{
   trap : HUP TERM
   folder=$1
   shift
   "$@" & browser=$!
-  while kill -0 $0 && kill -0 $browser; do sleep 0.5; done
+  while kill -0 $0 && kill -0 $browser && [ ! -e "$folder/stop" ]; do
+    sleep 0.5
+  done
   kill $browser
   wait $browser
   # Its last processes may still write there.
@@ -79,17 +80,33 @@ async function start(folder: string): Promise<void> {
   if (!success) throw new Error("could not start the browser's shell script");
 }
 
-/** Connects to the browser, and starts it on first use. */
-export async function connect(): Promise<Browser> {
-  let folder = Deno.env.get(VARIABLE);
-  if (folder === undefined) {
-    folder = Deno.makeTempDirSync({ prefix: "chromium_" });
-    Deno.env.set(VARIABLE, folder);
-    await start(folder);
-  }
+/** A running browser. */
+export interface TestBrowser {
+  readonly browser: Browser;
+  /** The temporary folder of its profile. */
+  readonly folder: string;
+  /** Disconnects from the browser, which then exits. */
+  stop(): Promise<void>;
+}
+
+/** Starts a browser, which exits with this process at the latest. */
+export async function startBrowser(): Promise<TestBrowser> {
+  const folder = Deno.makeTempDirSync({ prefix: "chromium_" });
+  await start(folder);
   const address = () =>
     /^(\d+)\n(\S+)/.exec(read(`${folder}/DevToolsActivePort`));
   await until("the browser prints its address", () => address() !== null);
   const [, port, path] = address() ?? [];
-  return await chromium.connectOverCDP(`ws://127.0.0.1:${port}${path}`);
+  const browser = await chromium.connectOverCDP(
+    `ws://127.0.0.1:${port}${path}`,
+    { timeout: TIMEOUT },
+  );
+  return {
+    browser,
+    folder,
+    async stop() {
+      await browser.close();
+      Deno.writeTextFileSync(`${folder}/stop`, "");
+    },
+  };
 }
