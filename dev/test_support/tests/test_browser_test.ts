@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { isAlive, lineIn, read, until } from "../system/processes.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { show, testPage } from "../browser/pages.ts";
+import { folderWith } from "../system/files.ts";
 import { needs } from "../system/requirements.ts";
 
 const module = new URL("../browser/test_browser.ts", import.meta.url).href;
@@ -56,21 +57,17 @@ for (const [ending, end] of Object.entries(endings)) {
     name: `test browser: the browser exits when ${ending}`,
     ...needs("chromium", "linux", "TRIES=all"),
     async fn() {
-      const folder = Deno.makeTempDirSync();
-      try {
-        await using child = spawn(folder, program(`${folder}/output`));
-        const [ids, profile] = JSON.parse(await lineIn(`${folder}/output`));
-        assert.ok(ids.length > 0 && ids.every(isAlive));
-        assert.notEqual(read(`${profile}/DevToolsActivePort`), "");
-        await end(child);
-        await until(
-          "no process of the browser is left",
-          () => !ids.some(isAlive),
-        );
-        await until("its folder is gone", () => !existsSync(profile));
-      } finally {
-        Deno.removeSync(folder, { recursive: true });
-      }
+      using folder = folderWith({});
+      await using child = spawn(folder.path, program(`${folder.path}/output`));
+      const [ids, profile] = JSON.parse(await lineIn(`${folder.path}/output`));
+      assert.ok(ids.length > 0 && ids.every(isAlive));
+      assert.notEqual(read(`${profile}/DevToolsActivePort`), "");
+      await end(child);
+      await until(
+        "no process of the browser is left",
+        () => !ids.some(isAlive),
+      );
+      await until("its folder is gone", () => !existsSync(profile));
     },
   });
 }
@@ -78,31 +75,26 @@ for (const [ending, end] of Object.entries(endings)) {
 testPage(
   "test browser: a busy thread does not stall another's page",
   async () => {
-    const folder = Deno.makeTempDirSync();
-    const path = `${folder}/page.html`;
+    using folder = folderWith({ "page.html": "<title>Open</title>" });
+    const path = `${folder.path}/page.html`;
     const pages = new URL("../browser/pages.ts", import.meta.url).href;
-    try {
-      Deno.writeTextFileSync(path, "<title>Open</title>");
-      await using shown = await show(path);
-      await using _busy = spawn(
-        folder,
-        `
+    await using shown = await show(path);
+    await using _busy = spawn(
+      folder.path,
+      `
       import { show } from ${JSON.stringify(pages)};
       await show(${JSON.stringify(path)});
-      Deno.writeTextFileSync(${JSON.stringify(`${folder}/ready`)}, "\\n");
+      Deno.writeTextFileSync(${JSON.stringify(`${folder.path}/ready`)}, "\\n");
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`,
-      );
-      await lineIn(`${folder}/ready`);
-      const [popup] = await Promise.all([
-        shown.page.waitForEvent("popup"),
-        shown.page.evaluate("void open(location.href, '', 'noopener')"),
-      ]);
-      await popup.waitForLoadState();
-      assert.equal(await popup.title(), "Open");
-      await popup.close();
-    } finally {
-      Deno.removeSync(folder, { recursive: true });
-    }
+    );
+    await lineIn(`${folder.path}/ready`);
+    const [popup] = await Promise.all([
+      shown.page.waitForEvent("popup"),
+      shown.page.evaluate("void open(location.href, '', 'noopener')"),
+    ]);
+    await popup.waitForLoadState();
+    assert.equal(await popup.title(), "Open");
+    await popup.close();
   },
   { isForCi: true },
 );
