@@ -16,7 +16,7 @@ import {
   type Packet,
 } from "../network/journal.ts";
 import { type Network } from "../network/network.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { Chain } from "./chain.ts";
 import { Coverage } from "./coverage.ts";
 import { FaultInjector } from "./fault_injector.ts";

@@ -33,4 +33,4 @@ export {
   formatScheduleStep,
   parseScheduleStep,
   type ScheduleStep,
-} from "../schedule_steps.ts";
+} from "../options/schedule_steps.ts";

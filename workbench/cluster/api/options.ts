@@ -5,17 +5,22 @@
  */
 export { Choices } from "../choices.ts";
 export { latencies } from "../latencies/by_name.ts";
-export { displayPath } from "../flags/files.ts";
-export { numberedNodeIds } from "../flags/node_names.ts";
-export { parseRun, runOptions, simulatedRun } from "../flags/parse.ts";
+export { displayPath } from "../options/flags/files.ts";
+export { numberedNodeIds } from "../options/flags/node_names.ts";
+export { parseRun, runOptions, simulatedRun } from "../options/flags/parse.ts";
 export {
   commandFor,
   commandOnPage,
   simulateCommandFor,
   testCommandFor,
   wordsFor,
-} from "../flags/replay_command.ts";
-export { executable, nodeFlags, program, workload } from "../flags/tables.ts";
+} from "../options/flags/replay_command.ts";
+export {
+  executable,
+  nodeFlags,
+  program,
+  workload,
+} from "../options/flags/tables.ts";
 export {
   flagTextIn,
   ignoredBy,
@@ -25,14 +30,14 @@ export {
   workloadFlags,
   workloadIn,
   workloadOf,
-} from "../flags/workload_flags.ts";
+} from "../options/flags/workload_flags.ts";
 export {
   fromStoredNames,
   storedSchedule,
   withAbsentOptions,
   withFlagNames,
   withStoredNames,
-} from "../option_names.ts";
+} from "../options/option_names.ts";
 export { OPTION_ROLES, type OptionGroup } from "../options/option.ts";
 export { idleOptionNotes } from "../options/requirements.ts";
 export {
@@ -55,5 +60,5 @@ export {
   printsLogs,
   type RunOptions,
   type SimulatedRun,
-} from "../run_options.ts";
+} from "../options/run_options.ts";
 export { isModulePath, objectsWith } from "../user_file.ts";

@@ -12,7 +12,7 @@ import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { type Observer } from "../invariants/invariants.ts";
 import { jumpsOf } from "../nemeses/fault_script.ts";
 import { type LogBudget } from "../output/log_limit.ts";
-import { boundOf, type RunOptions } from "../run_options.ts";
+import { boundOf, type RunOptions } from "../options/run_options.ts";
 import { type NodeEvents } from "./node_host.ts";
 
 /** The surroundings of the nodes of one simulated run. */

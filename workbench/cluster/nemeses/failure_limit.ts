@@ -10,7 +10,7 @@ import { faultPeriods, isServed } from "@glomers/checkers/run";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { failure } from "../completion.ts";
 import { type RpcResult } from "../network/rpc_client.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 
 /**
  * The time for which a node must serve without any fault under

@@ -5,7 +5,7 @@
  */
 import { isEmptyFault } from "@glomers/checkers/run";
 import { type Random } from "@glomers/common/random";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { faults, inCycleOrder } from "./by_name.ts";
 import { type FaultCycle, type FaultOperation } from "./nemesis.ts";
 

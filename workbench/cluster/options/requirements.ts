@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "./run_options.ts";
 import { isModulePath } from "../user_file.ts";
 import { type Requirement } from "./option.ts";
 import { argumentsOf, OPTION_ROWS } from "./rows.ts";

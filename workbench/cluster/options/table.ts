@@ -10,7 +10,7 @@ import { type FaultScript } from "../nemeses/fault_script.ts";
 import { FILE_SYSTEMS, type FileSystem } from "../disk/file_systems.ts";
 import { latencies } from "../latencies/by_name.ts";
 import { faults, type NemesisSchedule } from "../nemeses/by_name.ts";
-import { parseScheduleStep } from "../schedule_steps.ts";
+import { parseScheduleStep } from "./schedule_steps.ts";
 import { isModulePath } from "../user_file.ts";
 import {
   type Flag,
@@ -25,7 +25,7 @@ import {
   toggle,
   UsageError,
 } from "@glomers/flags";
-import { displayPath, readScript } from "../flags/files.ts";
+import { displayPath, readScript } from "./flags/files.ts";
 import { option } from "./option.ts";
 
 const distribution = oneOf<string>(latencies.names, {

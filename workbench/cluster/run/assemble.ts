@@ -11,7 +11,7 @@ import { randomKillKinds } from "../nemeses/kill_kind.ts";
 import { type NodeHost } from "../hosts/node_host.ts";
 import { Knowledge } from "../knowledge.ts";
 import { Network } from "../network/network.ts";
-import { boundOf, type RunOptions } from "../run_options.ts";
+import { boundOf, type RunOptions } from "../options/run_options.ts";
 import { Random } from "@glomers/common/random";
 import { environmentRandom } from "../clock/timed_random.ts";
 import { createServices, refusing, type Service } from "../network/services.ts";

@@ -9,7 +9,7 @@ import { killMark } from "../nemeses/kill_kind.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { inCycleOrder } from "../nemeses/by_name.ts";
 import { drawFault, faultDelays } from "../nemeses/schedule.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
 import { type Invocation, type WorkloadSpec } from "../workloads/workload.ts";

@@ -14,7 +14,7 @@ import {
   type History,
   worst,
 } from "@glomers/checkers/history";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { INVARIANT, type TestResult } from "./test_result.ts";
 import { survivesAbort, wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";

@@ -10,7 +10,7 @@ import { RealScheduler } from "../clock/scheduler.ts";
 import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";
 import { type JournalSink } from "../network/journal.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { loadChoice } from "../user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { type Workload } from "../workloads/workload.ts";

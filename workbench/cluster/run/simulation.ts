@@ -25,7 +25,7 @@ import { hasUnusableReplies } from "./verdict/replies.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { checkExceptions } from "./verdict/exceptions.ts";
 import { WorkbenchScope } from "./workbench_scope.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { LogBudget } from "../output/log_limit.ts";

@@ -24,7 +24,7 @@ import {
 } from "@glomers/checkers/run";
 import { type Broken } from "../invariants/invariants.ts";
 import { AssertionFailed } from "../output/assertions.ts";
-import { type RunOptions } from "../run_options.ts";
+import { type RunOptions } from "../options/run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { outageNotes } from "./figures/outage.ts";
 import { figuresOfRun } from "./figures/run_figures.ts";

@@ -10,7 +10,7 @@ import { UnusableError } from "../../errors.ts";
 import { Packet } from "../../network/journal.ts";
 import { type RpcResult } from "../../network/rpc_client.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
-import { nodeArguments, type RunOptions } from "../../run_options.ts";
+import { nodeArguments, type RunOptions } from "../../options/run_options.ts";
 
 /** How long a node has to answer `setup` or `teardown`, in ms. */
 const TIMEOUT = 10_000;

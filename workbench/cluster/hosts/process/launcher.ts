@@ -12,7 +12,7 @@ import {
   nodeArguments,
   nodeEnvironment,
   type RunOptions,
-} from "../../run_options.ts";
+} from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { ExternalServerData } from "./external_server.ts";

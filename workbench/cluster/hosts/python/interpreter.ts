@@ -7,7 +7,10 @@ import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import process from "node:process";
 import { readHead } from "../../executables/executable.ts";
-import { nodeEnvironment, type SimulatedRun } from "../../run_options.ts";
+import {
+  nodeEnvironment,
+  type SimulatedRun,
+} from "../../options/run_options.ts";
 import { tracedEnvironment } from "../tracer/environment.ts";
 
 /** Matches a shebang line for Python whose flags are compatible with the shim. */

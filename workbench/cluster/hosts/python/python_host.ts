@@ -15,7 +15,7 @@ import {
   nodeArguments,
   nodeEnvironment,
   type SimulatedRun,
-} from "../../run_options.ts";
+} from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { type TracedProgram } from "../simulated_launcher.ts";
 import { tracedEnvironment } from "../tracer/environment.ts";

@@ -6,7 +6,7 @@
  */
 import { messageOf } from "@glomers/maelstrom/basics";
 import { UnsupportedError, UnusableError } from "../../errors.ts";
-import { type SimulatedRun } from "../../run_options.ts";
+import { type SimulatedRun } from "../../options/run_options.ts";
 import { CAN_TRACE } from "./platform.ts";
 import type { Tracer } from "./tracer.ts";
 

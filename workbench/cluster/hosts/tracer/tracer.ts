@@ -28,7 +28,7 @@ import {
   nodeArguments,
   nodeEnvironment,
   type SimulatedRun,
-} from "../../run_options.ts";
+} from "../../options/run_options.ts";
 import { tracedEnvironment } from "./environment.ts";
 import { pinToOneCore } from "./linux/affinity.ts";
 import { type SpawnCommand } from "./linux/spawn.ts";

@@ -6,7 +6,7 @@
  */
 import { type Program } from "@glomers/maelstrom";
 import { limitedLog } from "../../output/log_limit.ts";
-import { nodeArguments } from "../../run_options.ts";
+import { nodeArguments } from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { connectNode, diskOf, type VirtualWorld } from "../virtual_world.ts";
 import { type LoadedProgram } from "./loader/loaded_program.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { nodeArguments, nodeEnvironment } from "../../run_options.ts";
+import { nodeArguments, nodeEnvironment } from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import {
   connectNode,

@@ -15,7 +15,7 @@ import {
 } from "../../clock/skewed_clock.ts";
 import { type Random } from "@glomers/common/random";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
-import { DATA_FOLDER } from "../../run_options.ts";
+import { DATA_FOLDER } from "../../options/run_options.ts";
 import { type DiskOptions } from "../../disk/simulated_disk.ts";
 import { SimulatedFolders } from "../../disk/simulated_folders.ts";
 import { Wasi } from "./wasi.ts";

@@ -9,7 +9,10 @@ import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type FaultScriptRunner } from "../../nemeses/run_fault_script.ts";
 import { type Packet } from "../../network/journal.ts";
 import { MAX_HOLD, type Network } from "../../network/network.ts";
-import { type MessageName, type ScheduleStep } from "../../schedule_steps.ts";
+import {
+  type MessageName,
+  type ScheduleStep,
+} from "../../options/schedule_steps.ts";
 import { type Generator } from "../../workloads/workload.ts";
 import { type Interpreter } from "../interpreter.ts";
 

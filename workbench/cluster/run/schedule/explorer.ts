@@ -11,7 +11,10 @@
  *
  * @module
  */
-import { formatScheduleStep, type ScheduleStep } from "../../schedule_steps.ts";
+import {
+  formatScheduleStep,
+  type ScheduleStep,
+} from "../../options/schedule_steps.ts";
 import { type ControlledCluster } from "./controlled_cluster.ts";
 
 /** The limits of the schedules in a search. */

@@ -9,12 +9,12 @@ import { show } from "@glomers/checkers/findings";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type JournalSink } from "../../network/journal.ts";
 import { type Network } from "../../network/network.ts";
-import { type RunOptions } from "../../run_options.ts";
+import { type RunOptions } from "../../options/run_options.ts";
 import {
   formatScheduleStep,
   parseScheduleStep,
   type ScheduleStep,
-} from "../../schedule_steps.ts";
+} from "../../options/schedule_steps.ts";
 import { ControlledCluster, type RunningParts } from "./controlled_cluster.ts";
 import {
   type Exploration,

@@ -20,7 +20,7 @@ import {
   latenciesOf,
   type LoggedProblem,
 } from "@glomers/checkers/run";
-import { type RunOptions } from "../../run_options.ts";
+import { type RunOptions } from "../../options/run_options.ts";
 import { isViolation, type TestResult } from "../test_result.ts";
 import { checkRaces } from "./data_race.ts";
 import { checkExceptions } from "./exceptions.ts";

@@ -13,7 +13,7 @@ import {
   describeException,
   type LoggedProblem,
 } from "@glomers/checkers/run";
-import { type RunOptions } from "../../run_options.ts";
+import { type RunOptions } from "../../options/run_options.ts";
 
 /** Returns an invalid result if uncaught exceptions fail the run, or none. */
 export function checkExceptions(

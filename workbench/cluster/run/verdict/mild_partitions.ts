@@ -10,7 +10,7 @@ import {
   unheardBy,
 } from "@glomers/checkers/run";
 import { type History, NEMESIS } from "@glomers/checkers/history";
-import { type RunOptions } from "../../run_options.ts";
+import { type RunOptions } from "../../options/run_options.ts";
 import { type RunRecord } from "../lifecycle.ts";
 
 /**

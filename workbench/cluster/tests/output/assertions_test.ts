@@ -12,7 +12,7 @@ import { InProcessSeeds } from "@glomers/test-support/runs";
 import { folderWith, needs } from "@glomers/test-support/system";
 import { AssertionWatcher, reportsAssertion } from "../../output/assertions.ts";
 import { simulate } from "../../run/run.ts";
-import { parseRun } from "../../flags/parse.ts";
+import { parseRun } from "../../options/flags/parse.ts";
 import { kindsOf } from "../../run/test_result.ts";
 import { reevaluateRun } from "../../run/reevaluate.ts";
 import { assertionDraft } from "../../run/verdict/assertion.ts";

@@ -9,7 +9,7 @@ import {
   nodeArguments,
   nodeEnvironment,
   type RunOptions,
-} from "../../../run_options.ts";
+} from "../../../options/run_options.ts";
 import { currentScope, type NodeScope } from "./node_scope.ts";
 
 /** The runtime and the script in `process.argv`. Real paths would vary. */

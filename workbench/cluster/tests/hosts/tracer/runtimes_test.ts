@@ -1,6 +1,6 @@
 /** Tests the tracer with unchanged nodes in five runtimes. */
 import assert from "node:assert/strict";
-import { type SimulatedRun } from "../../../run_options.ts";
+import { type SimulatedRun } from "../../../options/run_options.ts";
 import { type FailingRun, type Seeds } from "@glomers/search";
 import { reduceFailure, sizeOfFailure } from "@glomers/search/explain";
 import { InProcessSeeds } from "@glomers/test-support/runs";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { buildProgram } from "@glomers/cli/commands";
 import { needs } from "@glomers/test-support/system";
-import { parseRun } from "../../../flags/parse.ts";
+import { parseRun } from "../../../options/flags/parse.ts";
 import { patchModule } from "../../../hosts/wasi/patch_module.ts";
 import { simulate } from "../../../run/run.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type OptionValues } from "./options/rows.ts";
+import { type OptionValues } from "./rows.ts";
 
 /** Everything that determines a run, except for the node program. */
 export interface RunOptions extends OptionValues {

@@ -4,9 +4,9 @@
  * @module
  */
 import { relative } from "pathe";
-import { argumentsOf, defaultsOf, OPTION_ROWS } from "../options/rows.ts";
+import { argumentsOf, defaultsOf, OPTION_ROWS } from "../rows.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
-import { knownWorkload } from "../workloads/by_name.ts";
+import { knownWorkload } from "../../workloads/by_name.ts";
 import {
   argumentsFor,
   calledAs,

@@ -8,8 +8,8 @@ import {
   FaultScriptError,
   type FaultStep,
   parseFaultScript,
-} from "../nemeses/fault_script.ts";
-import { isModulePath } from "../user_file.ts";
+} from "../../nemeses/fault_script.ts";
+import { isModulePath } from "../../user_file.ts";
 import { list, pathArgument, UsageError } from "@glomers/flags";
 
 /**

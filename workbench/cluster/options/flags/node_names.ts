@@ -5,7 +5,7 @@
  */
 import { truncate } from "@glomers/common";
 import { Random } from "@glomers/common/random";
-import { createServices } from "../network/services.ts";
+import { createServices } from "../../network/services.ts";
 import { UsageError } from "@glomers/flags";
 
 export const DEFAULT_NODES: readonly string[] = ["n1", "n2", "n3", "n4", "n5"];

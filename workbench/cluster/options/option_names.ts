@@ -5,8 +5,8 @@
  * @module
  */
 import { type Camel, camel } from "@glomers/flags";
-import { defaultsOf, OPTION_ROWS, type OptionKey } from "./options/rows.ts";
-import { type OPTION_TABLE } from "./options/table.ts";
+import { defaultsOf, OPTION_ROWS, type OptionKey } from "./rows.ts";
+import { type OPTION_TABLE } from "./table.ts";
 import { type RunOptions } from "./run_options.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

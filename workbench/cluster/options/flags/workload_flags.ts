@@ -4,9 +4,9 @@
  * @module
  */
 import { parseArgs } from "@pkgjs/parseargs";
-import { knownWorkload } from "../workloads/by_name.ts";
-import { workloadSpecs } from "../workloads/mod.ts";
-import { type Workload } from "../workloads/workload.ts";
+import { knownWorkload } from "../../workloads/by_name.ts";
+import { workloadSpecs } from "../../workloads/mod.ts";
+import { type Workload } from "../../workloads/workload.ts";
 import { type Command, commandArgumentsOf } from "@glomers/flags/command";
 import { type Flag, type Flags, UsageError } from "@glomers/flags";
 import { workload } from "./tables.ts";

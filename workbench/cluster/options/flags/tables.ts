@@ -6,8 +6,8 @@
  * @module
  */
 import { resolve } from "pathe";
-import { isModulePath } from "../user_file.ts";
-import { workloadSpecs } from "../workloads/mod.ts";
+import { isModulePath } from "../../user_file.ts";
+import { workloadSpecs } from "../../workloads/mod.ts";
 import {
   type Flag,
   list,

@@ -5,15 +5,15 @@
  */
 import { resolve } from "pathe";
 import { freshSeed } from "@glomers/common/random";
-import { checkNodes } from "../nemeses/fault_script.ts";
+import { checkNodes } from "../../nemeses/fault_script.ts";
 import {
   OPTION_ROWS,
   optionFlags,
   type OptionValues,
   valuesOf,
-} from "../options/rows.ts";
+} from "../rows.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
-import { knownWorkload } from "../workloads/by_name.ts";
+import { knownWorkload } from "../../workloads/by_name.ts";
 import { Arguments } from "@glomers/flags/command";
 import { camel, UsageError } from "@glomers/flags";
 import { displayPath, withScriptName } from "./files.ts";
