@@ -8,7 +8,7 @@ import { type Body, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
 import { type FailureLimit } from "./nemeses/failure_limit.ts";
 import { type NodeStep } from "./nemeses/fault_script.ts";
-import { type KillKind } from "./nemeses/kill_kind.ts";
+import { type KillKind } from "./disk/kill_kind.ts";
 import {
   type Disturbance,
   type Grudge,

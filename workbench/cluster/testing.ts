@@ -24,7 +24,7 @@ import {
 } from "./network/journal.ts";
 import { Network, type NetworkOptions } from "./network/network.ts";
 import { createServices } from "./network/services.ts";
-import { type KillKind } from "./nemeses/kill_kind.ts";
+import { type KillKind } from "./disk/kill_kind.ts";
 import { type DiskOptions } from "./disk/simulated_disk.ts";
 import { reportsAssertion } from "./output/assertions.ts";
 import { SimulatedNode } from "./hosts/typescript/simulated_node.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-export { type AdversaryReport } from "../adversary/adversary.ts";
+export { type AdversaryReport } from "../nemeses/adversary/adversary.ts";
 export {
   aimsAtSyncs,
   type FaultKind,
   type FaultPlan,
   FOCUSES,
-} from "../adversary/fault_plan.ts";
+} from "../nemeses/adversary/fault_plan.ts";
 export { faultCycles, faults } from "../nemeses/by_name.ts";
 export {
   type FaultScript,

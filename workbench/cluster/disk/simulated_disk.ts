@@ -7,7 +7,7 @@
  */
 import { type Disk, DiskError } from "@glomers/maelstrom";
 import { type Random } from "@glomers/common/random";
-import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type KillKind } from "./kill_kind.ts";
 import { corrupt } from "./corruption.ts";
 import { type DataLoss } from "./data_loss.ts";
 import { type DiskFault, type FaultyDisk } from "./disk_fault.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type KillKind } from "./kill_kind.ts";
 import { CallDelays } from "./call_delays.ts";
 import { corrupt } from "./corruption.ts";
 import { type ByteRange, type DataLoss } from "./data_loss.ts";

@@ -7,7 +7,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { type DataLoss } from "../disk/data_loss.ts";
 import { type Packet } from "../network/journal.ts";
-import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type KillKind } from "../disk/kill_kind.ts";
 
 /** Runs one node. */
 export interface NodeHost {

@@ -11,7 +11,7 @@
  */
 import { truncate } from "@glomers/common";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { isKillKind, type KillKind } from "./kill_kind.ts";
+import { isKillKind, type KillKind } from "../disk/kill_kind.ts";
 
 /** The maximum length of a value that an error message quotes. */
 const MAX_VALUE_LENGTH = 60;

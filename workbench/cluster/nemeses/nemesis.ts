@@ -11,7 +11,7 @@ import {
   type Grudge,
   type GrudgeKind,
 } from "../network/network.ts";
-import { type KillKind } from "./kill_kind.ts";
+import { type KillKind } from "../disk/kill_kind.ts";
 import { type Random } from "@glomers/common/random";
 
 /** The cluster into which a nemesis injects faults. */

@@ -17,7 +17,7 @@ import { AnchorMatcher, type MessagePosition } from "./message_anchors.ts";
 import { type StaleReads } from "../network/stale_reads.ts";
 import { type Ending } from "./nemesis.ts";
 import { type Packet } from "../network/journal.ts";
-import { type KillKind, killMark } from "./kill_kind.ts";
+import { type KillKind, killMark } from "../disk/kill_kind.ts";
 import { type Network } from "../network/network.ts";
 
 /** A message on which a step has acted. */

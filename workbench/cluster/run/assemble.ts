@@ -7,7 +7,7 @@ import { Cluster } from "../cluster.ts";
 import { FailureLimit } from "../nemeses/failure_limit.ts";
 import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Journal, type JournalSink } from "../network/journal.ts";
-import { randomKillKinds } from "../nemeses/kill_kind.ts";
+import { randomKillKinds } from "../disk/kill_kind.ts";
 import { type NodeHost } from "../hosts/node_host.ts";
 import { Knowledge } from "../knowledge.ts";
 import { Network } from "../network/network.ts";

@@ -9,7 +9,7 @@
  */
 import { type History, NEMESIS, type Op } from "@glomers/checkers/history";
 import { type EventPacker } from "@glomers/checkers/util";
-import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type KillKind } from "../disk/kill_kind.ts";
 import { type Ending } from "../nemeses/nemesis.ts";
 import { type Random } from "@glomers/common/random";
 import { type Scheduler, type Timer } from "../clock/scheduler.ts";

@@ -5,7 +5,7 @@
  */
 import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Interpreter, type PhasePace } from "./interpreter.ts";
-import { killMark } from "../nemeses/kill_kind.ts";
+import { killMark } from "../disk/kill_kind.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { inCycleOrder } from "../nemeses/by_name.ts";
 import { drawFault, faultDelays } from "../nemeses/schedule.ts";

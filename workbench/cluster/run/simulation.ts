@@ -5,8 +5,11 @@
  * @module
  */
 import { type Finding, operationsIn } from "@glomers/checkers/findings";
-import { Adversary, type AdversaryReport } from "../adversary/adversary.ts";
-import { type FaultPlan } from "../adversary/fault_plan.ts";
+import {
+  Adversary,
+  type AdversaryReport,
+} from "../nemeses/adversary/adversary.ts";
+import { type FaultPlan } from "../nemeses/adversary/fault_plan.ts";
 import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "@glomers/common/random";

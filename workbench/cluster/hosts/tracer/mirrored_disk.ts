@@ -19,7 +19,7 @@ import { type Rules } from "../../disk/file_systems.ts";
 import { type Entry, Folder, type Naming } from "../../disk/name_log.ts";
 import { type DiskOptions } from "../../disk/simulated_disk.ts";
 import { pathsIn, SimulatedFolders } from "../../disk/simulated_folders.ts";
-import { type KillKind } from "../../nemeses/kill_kind.ts";
+import { type KillKind } from "../../disk/kill_kind.ts";
 import { DATA_FOLDER } from "../../options/run_options.ts";
 import {
   FILE_TYPE,

@@ -7,7 +7,7 @@ import { rmSync } from "node:fs";
 import { isClient } from "@glomers/checkers/history";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
-import { type KillKind } from "../../nemeses/kill_kind.ts";
+import { type KillKind } from "../../disk/kill_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { findShebangProblem } from "../../executables/executable.ts";
 import { usesLibrary } from "../../executables/script_kind.ts";

@@ -16,7 +16,7 @@ import {
 } from "./loader/loaded_program.ts";
 import { ProgramError } from "./loader/program_error.ts";
 import { type Packet } from "../../network/journal.ts";
-import { type KillKind } from "../../nemeses/kill_kind.ts";
+import { type KillKind } from "../../disk/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { type IncarnationRecorder } from "./variables/state_recorder.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Packet } from "../../network/journal.ts";
-import { type KillKind } from "../../nemeses/kill_kind.ts";
+import { type KillKind } from "../../disk/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { Supervisor } from "../supervisor.ts";
 import {

@@ -8,7 +8,7 @@ import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
 import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../../clock/scheduler.ts";
 import { type DataLoss } from "../../../disk/data_loss.ts";
-import { type KillKind } from "../../../nemeses/kill_kind.ts";
+import { type KillKind } from "../../../disk/kill_kind.ts";
 import { Packet } from "../../../network/journal.ts";
 import { LogBudget } from "../../../output/log_limit.ts";
 

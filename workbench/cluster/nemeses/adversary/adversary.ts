@@ -7,16 +7,16 @@
  * @module
  */
 import { Random } from "@glomers/common/random";
-import { type Scheduler, type Timer } from "../clock/scheduler.ts";
-import { type FaultStep } from "../nemeses/fault_script.ts";
-import { type FaultScriptRunner } from "../nemeses/run_fault_script.ts";
+import { type Scheduler, type Timer } from "../../clock/scheduler.ts";
+import { type FaultStep } from "../fault_script.ts";
+import { type FaultScriptRunner } from "../run_fault_script.ts";
 import {
   involvesClient,
   type JournalSink,
   type Packet,
-} from "../network/journal.ts";
-import { type Network } from "../network/network.ts";
-import { type RunOptions } from "../options/run_options.ts";
+} from "../../network/journal.ts";
+import { type Network } from "../../network/network.ts";
+import { type RunOptions } from "../../options/run_options.ts";
 import { Chain } from "./chain.ts";
 import { Coverage } from "./coverage.ts";
 import { FaultInjector } from "./fault_injector.ts";

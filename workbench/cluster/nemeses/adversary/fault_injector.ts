@@ -5,9 +5,9 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import { type Scheduler } from "../clock/scheduler.ts";
-import { type FaultStep } from "../nemeses/fault_script.ts";
-import { type FaultScriptRunner } from "../nemeses/run_fault_script.ts";
+import { type Scheduler } from "../../clock/scheduler.ts";
+import { type FaultStep } from "../fault_script.ts";
+import { type FaultScriptRunner } from "../run_fault_script.ts";
 
 /** A step whose time is yet to be set. */
 export type UntimedStep<Step = FaultStep> = Step extends FaultStep

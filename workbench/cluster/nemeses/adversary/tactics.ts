@@ -11,7 +11,7 @@
  * @module
  */
 import { Random } from "@glomers/common/random";
-import { majority } from "../nemeses/kill_and_pause.ts";
+import { majority } from "../kill_and_pause.ts";
 import { aimsAtSyncs, type FaultKind, type FaultPlan } from "./fault_plan.ts";
 import { mixHash } from "./message_shapes.ts";
 

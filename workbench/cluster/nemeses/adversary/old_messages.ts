@@ -4,7 +4,7 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import { type Packet } from "../network/journal.ts";
+import { type Packet } from "../../network/journal.ts";
 import { type Held, type MessageFaults } from "./message_faults.ts";
 
 /** A message that is being held back. */

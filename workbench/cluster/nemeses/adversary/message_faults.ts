@@ -6,9 +6,9 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import { justBefore } from "../nemeses/fault_script.ts";
-import { type Packet } from "../network/journal.ts";
-import { MAX_HOLD, type Network } from "../network/network.ts";
+import { justBefore } from "../fault_script.ts";
+import { type Packet } from "../../network/journal.ts";
+import { MAX_HOLD, type Network } from "../../network/network.ts";
 import { ClaimedRates } from "./claimed_rates.ts";
 import { type FaultInjector } from "./fault_injector.ts";
 import { type FaultPlan, permits } from "./fault_plan.ts";

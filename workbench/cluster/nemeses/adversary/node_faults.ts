@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { killMark } from "../nemeses/kill_kind.ts";
-import { minMembers } from "../nemeses/membership.ts";
+import { killMark } from "../../disk/kill_kind.ts";
+import { minMembers } from "../membership.ts";
 import { type FaultInjector, scriptTime } from "./fault_injector.ts";
 import { type FaultPlan, permits } from "./fault_plan.ts";
 import { type Phase } from "./tactics.ts";
-import { type Network } from "../network/network.ts";
+import { type Network } from "../../network/network.ts";
 
 export class NodeFaults {
   readonly #down = new Set<string>();

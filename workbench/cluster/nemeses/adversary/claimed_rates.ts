@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Packet } from "../network/journal.ts";
+import { type Packet } from "../../network/journal.ts";
 import { type FaultPlan, permits } from "./fault_plan.ts";
 
 /**

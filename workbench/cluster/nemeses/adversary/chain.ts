@@ -5,8 +5,8 @@
  * @module
  */
 import { Random } from "@glomers/common/random";
-import { majority } from "../nemeses/kill_and_pause.ts";
-import { involvesClient, type Packet } from "../network/journal.ts";
+import { majority } from "../kill_and_pause.ts";
+import { involvesClient, type Packet } from "../../network/journal.ts";
 import { type FaultPlan } from "./fault_plan.ts";
 import { type OldMessages } from "./old_messages.ts";
 import { SCENARIO_MIX, scenarios, type ScenarioStep } from "./scenarios.ts";

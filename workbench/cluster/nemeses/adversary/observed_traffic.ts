@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Packet } from "../network/journal.ts";
+import { type Packet } from "../../network/journal.ts";
 
 /** The share of the messages up to which a shape is rare. */
 const RARE_SHARE = 0.03;
