@@ -70,7 +70,7 @@ interface PendingAppend {
 
 /**
  * The state that the node exposes to the simulator's invariant checks
- * (`workbench/cluster/invariants/solutions/lists.ts`).
+ * (`workbench/cluster/state/invariants/solutions/lists.ts`).
  */
 interface Revealed {
   /** Whether a node recovers its lists after a kill. */

@@ -509,7 +509,7 @@ export class Node extends NodeCore implements RpcClient {
 
   /**
    * Exposes this node's state to the simulator, which checks it after every
-   * event (see `workbench/cluster/invariants/`). This method has no effect in a
+   * event (see `workbench/cluster/state/invariants/`). This method has no effect in a
    * real process. Call it once, with an object that the program then updates in
    * place. State of the kind `"log"` is drawn instead of checked (see "Showing
    * a log" in `docs/library.md`).

@@ -26,9 +26,9 @@ import { Network, type NetworkOptions } from "./network/network.ts";
 import { createServices } from "./network/services.ts";
 import { type KillKind } from "./disk/kill_kind.ts";
 import { type DiskOptions } from "./disk/simulated_disk.ts";
-import { reportsAssertion } from "./output/assertions.ts";
+import { reportsAssertion } from "./hosts/output/assertions.ts";
 import { SimulatedNode } from "./hosts/typescript/simulated_node.ts";
-import { Invariants } from "./invariants/invariants.ts";
+import { Invariants } from "./state/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/common";
 
 export type { NetworkOptions } from "./network/network.ts";

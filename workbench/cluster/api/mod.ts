@@ -21,15 +21,15 @@ export {
   partAt,
   stateAt,
 } from "../hosts/typescript/variables/state_changes.ts";
-export { tellingLines } from "../output/message_logs.ts";
-export { reportsAssertion } from "../output/assertions.ts";
+export { tellingLines } from "../hosts/output/message_logs.ts";
+export { reportsAssertion } from "../hosts/output/assertions.ts";
 export {
   type Activation,
   type Locals,
   type StateStep,
   type VariableChange,
 } from "../hosts/typescript/variables/state_steps.ts";
-export { abbreviate } from "../revealed_logs/abbreviate.ts";
+export { abbreviate } from "../state/revealed_logs/abbreviate.ts";
 export {
   describeLogStop,
   describeReplicaStop,
@@ -39,7 +39,7 @@ export {
   MAX_ENTRY_TEXT,
   parseLogRecord,
   type ReplicaRecord,
-} from "../revealed_logs/log_records.ts";
+} from "../state/revealed_logs/log_records.ts";
 export {
   anomalyCountsOf,
   kindsOf,

@@ -12,8 +12,8 @@ export {
 export { hostFeatures } from "../hosts/typescript/globals/host_features.ts";
 export { installVirtualGlobals } from "../hosts/typescript/globals/virtual_globals.ts";
 export { type PauseSite } from "../hosts/typescript/loader/pause_site.ts";
-export { LOG_LIMIT, logLimitAt } from "../output/log_limit.ts";
-export { LogLines } from "../output/log_lines.ts";
+export { LOG_LIMIT, logLimitAt } from "../hosts/output/log_limit.ts";
+export { LogLines } from "../hosts/output/log_lines.ts";
 export { type SimulatedProgram } from "../hosts/simulated_launcher.ts";
 export {
   simulateLoaded,
@@ -24,5 +24,5 @@ export { reevaluateRun } from "../run/reevaluate.ts";
 export { patchModule } from "../hosts/wasi/patch_module.ts";
 export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
 export { canSuspend } from "../hosts/wasi/wasi.ts";
-export { keepReport } from "../output/uncaught.ts";
+export { keepReport } from "../hosts/output/uncaught.ts";
 export { ExitSignal } from "../hosts/typescript/globals/node_process.ts";

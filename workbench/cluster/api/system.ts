@@ -10,15 +10,18 @@ export {
   hasDeno,
   requireDeno,
   useDownloadedDeno,
-} from "../executables/deno_on_path.ts";
+} from "../hosts/executables/deno_on_path.ts";
 export {
   hasExecutePermission,
   howToBuild,
   isCompiled,
   namesDeno,
-} from "../executables/executable.ts";
-export { readStat } from "../executables/process_stat.ts";
-export { JAVASCRIPT_FILE, scriptKindOf } from "../executables/script_kind.ts";
+} from "../hosts/executables/executable.ts";
+export { readStat } from "../hosts/executables/process_stat.ts";
+export {
+  JAVASCRIPT_FILE,
+  scriptKindOf,
+} from "../hosts/executables/script_kind.ts";
 export {
   NEEDS_POSIX,
   signalGroup,

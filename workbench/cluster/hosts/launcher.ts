@@ -6,7 +6,7 @@
  */
 import { type Finding } from "@glomers/checkers/findings";
 import { type History, type Validity } from "@glomers/checkers/history";
-import { type Cluster } from "../cluster.ts";
+import { type Cluster } from "./cluster.ts";
 import { type NodeEvents, type NodeHost } from "./node_host.ts";
 
 /** The part of a run's result that a launcher reviews. */

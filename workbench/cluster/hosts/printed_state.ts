@@ -4,8 +4,11 @@
  *
  * @module
  */
-import { type Invariants, type Observer } from "../invariants/invariants.ts";
-import { withoutColors } from "../output/log_lines.ts";
+import {
+  type Invariants,
+  type Observer,
+} from "../state/invariants/invariants.ts";
+import { withoutColors } from "./output/log_lines.ts";
 import {
   describeMalformed,
   MalformedState,
@@ -13,7 +16,7 @@ import {
   PRINTED_KINDS,
   type PrintedState,
   STATE_PREFIX,
-} from "../output/state_lines.ts";
+} from "./output/state_lines.ts";
 import { type Launcher } from "./launcher.ts";
 import { type NodeEvents } from "./node_host.ts";
 import { observedHost } from "./observed_host.ts";

@@ -8,9 +8,9 @@
 import { truncate } from "@glomers/common";
 import { type FaultyDisk } from "../disk/disk_fault.ts";
 import { describeLastReceived, type Packet } from "../network/journal.ts";
-import { type LogBudget } from "../output/log_limit.ts";
-import { NodeStderr } from "../output/node_stderr.ts";
-import { MAX_QUOTED_LINE, NodeStdout } from "../output/node_stdout.ts";
+import { type LogBudget } from "./output/log_limit.ts";
+import { NodeStderr } from "./output/node_stderr.ts";
+import { MAX_QUOTED_LINE, NodeStdout } from "./output/node_stdout.ts";
 import { type NodeEvents } from "./node_host.ts";
 
 /** The services and facts that a host provides to its supervisor. */

@@ -9,9 +9,9 @@ import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { type ClockOptions } from "../clock/skewed_clock.ts";
 import { environmentRandom } from "../clock/timed_random.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
-import { type Observer } from "../invariants/invariants.ts";
+import { type Observer } from "../state/invariants/invariants.ts";
 import { jumpsOf } from "../nemeses/fault_script.ts";
-import { type LogBudget } from "../output/log_limit.ts";
+import { type LogBudget } from "./output/log_limit.ts";
 import { boundOf, type RunOptions } from "../options/run_options.ts";
 import { type NodeEvents } from "./node_host.ts";
 

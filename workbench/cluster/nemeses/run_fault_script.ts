@@ -4,7 +4,7 @@
  * @module
  */
 import { type Scheduler } from "../clock/scheduler.ts";
-import { type Cluster } from "../cluster.ts";
+import { type Cluster } from "../hosts/cluster.ts";
 import { type Random } from "@glomers/common/random";
 import {
   describeStep,

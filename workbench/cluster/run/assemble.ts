@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Cluster } from "../cluster.ts";
+import { Cluster } from "../hosts/cluster.ts";
 import { FailureLimit } from "../nemeses/failure_limit.ts";
 import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Journal, type JournalSink } from "../network/journal.ts";

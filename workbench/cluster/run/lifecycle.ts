@@ -9,7 +9,7 @@ import { type History } from "@glomers/checkers/history";
 import { EventPacker } from "@glomers/checkers/util";
 import { type ScriptReport } from "../nemeses/run_fault_script.ts";
 import { Interpreter } from "./interpreter.ts";
-import { type Broken } from "../invariants/invariants.ts";
+import { type Broken } from "../state/invariants/invariants.ts";
 import { type Journal } from "../network/journal.ts";
 import { type Knowledge } from "../knowledge.ts";
 import { faultCycles } from "../nemeses/by_name.ts";

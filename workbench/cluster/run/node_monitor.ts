@@ -17,8 +17,8 @@ import {
 } from "../errors.ts";
 import { NestingError, RunError } from "@glomers/common";
 import { type Scheduler } from "../clock/scheduler.ts";
-import { AssertionWatcher } from "../output/assertions.ts";
-import { LogScanner } from "../output/log_scanner.ts";
+import { AssertionWatcher } from "../hosts/output/assertions.ts";
+import { LogScanner } from "../hosts/output/log_scanner.ts";
 
 /** A record of a node that stopped without being killed. */
 export interface Stop {

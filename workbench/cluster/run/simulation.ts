@@ -17,7 +17,7 @@ import { VirtualScheduler } from "../clock/scheduler.ts";
 import { Meter } from "./figures/meter.ts";
 import { executeRun, type RunRecord } from "./lifecycle.ts";
 import { type RunSize } from "./load.ts";
-import { Invariants } from "../invariants/invariants.ts";
+import { Invariants } from "../state/invariants/invariants.ts";
 import {
   type Exploration,
   type ExplorationReport,
@@ -31,14 +31,14 @@ import { WorkbenchScope } from "./workbench_scope.ts";
 import { type RunOptions } from "../options/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
-import { LogBudget } from "../output/log_limit.ts";
+import { LogBudget } from "../hosts/output/log_limit.ts";
 import { type Launcher } from "../hosts/launcher.ts";
 import { withPrintedState } from "../hosts/printed_state.ts";
-import { LogRecorder } from "../revealed_logs/recorder.ts";
-import { ReplicaRecorder } from "../revealed_logs/replica_recorder.ts";
-import { type LogRecord } from "../revealed_logs/log_records.ts";
-import { AssertionFailed } from "../output/assertions.ts";
-import { LogScanner } from "../output/log_scanner.ts";
+import { LogRecorder } from "../state/revealed_logs/recorder.ts";
+import { ReplicaRecorder } from "../state/revealed_logs/replica_recorder.ts";
+import { type LogRecord } from "../state/revealed_logs/log_records.ts";
+import { AssertionFailed } from "../hosts/output/assertions.ts";
+import { LogScanner } from "../hosts/output/log_scanner.ts";
 import {
   type HostSettings,
   simulatedLauncher,

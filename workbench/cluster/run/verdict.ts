@@ -22,8 +22,8 @@ import {
   isTimeout,
   summarizeFailures,
 } from "@glomers/checkers/run";
-import { type Broken } from "../invariants/invariants.ts";
-import { AssertionFailed } from "../output/assertions.ts";
+import { type Broken } from "../state/invariants/invariants.ts";
+import { AssertionFailed } from "../hosts/output/assertions.ts";
 import { type RunOptions } from "../options/run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { outageNotes } from "./figures/outage.ts";

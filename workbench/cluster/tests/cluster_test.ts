@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { Cluster } from "../cluster.ts";
+import { Cluster } from "../hosts/cluster.ts";
 import { Journal } from "../network/journal.ts";
 import { Network, type NetworkOptions } from "../network/network.ts";
 import { type NodeHost } from "../hosts/node_host.ts";

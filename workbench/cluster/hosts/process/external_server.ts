@@ -5,7 +5,7 @@
  * @module
  */
 import { type Body } from "@glomers/maelstrom";
-import { type Cluster } from "../../cluster.ts";
+import { type Cluster } from "../cluster.ts";
 import { UnusableError } from "../../errors.ts";
 import { Packet } from "../../network/journal.ts";
 import { type RpcResult } from "../../network/rpc_client.ts";

@@ -5,8 +5,8 @@
  */
 import { warn } from "@glomers/terminal";
 import { type Scheduler } from "../../clock/scheduler.ts";
-import { type Cluster } from "../../cluster.ts";
-import { LogBudget } from "../../output/log_limit.ts";
+import { type Cluster } from "../cluster.ts";
+import { LogBudget } from "../output/log_limit.ts";
 import {
   DATA_FOLDER,
   nodeArguments,

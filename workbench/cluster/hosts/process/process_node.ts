@@ -8,18 +8,15 @@ import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { quoted } from "@glomers/flags";
-import {
-  findShebangProblem,
-  startCommand,
-} from "../../executables/executable.ts";
-import { usesLibrary } from "../../executables/script_kind.ts";
+import { findShebangProblem, startCommand } from "../executables/executable.ts";
+import { usesLibrary } from "../executables/script_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { RunError } from "@glomers/common";
 import { UnusableError } from "../../errors.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
-import { type LogBudget } from "../../output/log_limit.ts";
+import { type LogBudget } from "../output/log_limit.ts";
 import { print } from "@glomers/terminal";
 
 /** The file that stores a node's stderr. */

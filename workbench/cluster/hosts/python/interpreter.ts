@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import process from "node:process";
-import { readHead } from "../../executables/executable.ts";
+import { readHead } from "../executables/executable.ts";
 import {
   nodeEnvironment,
   type SimulatedRun,

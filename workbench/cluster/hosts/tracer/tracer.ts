@@ -19,7 +19,7 @@ import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import {
   hasExecutePermission,
   startCommand,
-} from "../../executables/executable.ts";
+} from "../executables/executable.ts";
 import { type Launcher, type ReviewedResult } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { UnsupportedError, UnusableError } from "../../errors.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Program } from "@glomers/maelstrom";
-import { limitedLog } from "../../output/log_limit.ts";
+import { limitedLog } from "../output/log_limit.ts";
 import { nodeArguments } from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { connectNode, diskOf, type VirtualWorld } from "../virtual_world.ts";

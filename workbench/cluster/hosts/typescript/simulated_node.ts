@@ -27,7 +27,7 @@ import {
   type ClockOptions,
   createFaultyClock,
 } from "../../clock/skewed_clock.ts";
-import { type Observer } from "../../invariants/invariants.ts";
+import { type Observer } from "../../state/invariants/invariants.ts";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 
 export interface SimulatedOptions extends ClockOptions {

@@ -20,7 +20,7 @@ import { type DiskOptions } from "../../disk/simulated_disk.ts";
 import { SimulatedFolders } from "../../disk/simulated_folders.ts";
 import { Wasi } from "./wasi.ts";
 import { limitInLog, WasiLimit } from "./wasi_limits.ts";
-import { type LogBudget } from "../../output/log_limit.ts";
+import { type LogBudget } from "../output/log_limit.ts";
 import {
   MEMORY_LIMIT,
   type MemoryBudget,

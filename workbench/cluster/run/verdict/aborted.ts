@@ -7,7 +7,7 @@ import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { NodeExited } from "../../errors.ts";
 import { type RunError } from "@glomers/common";
-import { AssertionFailed } from "../../output/assertions.ts";
+import { AssertionFailed } from "../../hosts/output/assertions.ts";
 import { assertionDraft } from "./assertion.ts";
 
 /** The maximum time between a fatal log message and the node's exit, in ms. */

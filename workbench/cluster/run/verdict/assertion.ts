@@ -11,7 +11,7 @@ import {
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunError } from "@glomers/common";
-import { AssertionFailed } from "../../output/assertions.ts";
+import { AssertionFailed } from "../../hosts/output/assertions.ts";
 
 /** Matches quoted text and the text from a bracket to the last closing one. */
 const VALUES = /"[^"]*"|(?<!\p{L})'[^']*'|(?<![\p{L}\d])[[{].*[\]}]/gu;

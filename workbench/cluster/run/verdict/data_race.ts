@@ -9,7 +9,7 @@ import {
   withStricterFindings,
 } from "@glomers/checkers/history";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
-import { isDataRace } from "../../output/race_reports.ts";
+import { isDataRace } from "../../hosts/output/race_reports.ts";
 import { DATA_RACE } from "../test_result.ts";
 
 /** Fails a run because of a race, even if the race did no harm in this run. */

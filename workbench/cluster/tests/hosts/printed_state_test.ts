@@ -12,7 +12,7 @@ import {
   MalformedState,
   parseStateLine,
   PRINTED_KINDS,
-} from "../../output/state_lines.ts";
+} from "../../hosts/output/state_lines.ts";
 import { simulate } from "../../run/run.ts";
 import { type Simulation } from "../../run/simulation.ts";
 

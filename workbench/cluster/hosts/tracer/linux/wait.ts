@@ -4,7 +4,7 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { readStat } from "../../../executables/process_stat.ts";
+import { readStat } from "../../executables/process_stat.ts";
 import {
   Block,
   BusyLoop,

@@ -6,7 +6,7 @@
  * @module
  */
 import { printedMessages } from "@glomers/maelstrom/basics";
-import { reportsAssertion } from "../../../output/assertions.ts";
+import { reportsAssertion } from "../../output/assertions.ts";
 import { hostFeatures } from "./host_features.ts";
 import { type NodeProcess } from "./node_process.ts";
 

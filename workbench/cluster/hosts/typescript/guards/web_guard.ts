@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { frameLocation } from "../../../output/stack_traces.ts";
+import { frameLocation } from "../../output/stack_traces.ts";
 import {
   holderOf,
   prototypeOf,

@@ -7,7 +7,7 @@
 import { type Body, type Node, workloads } from "@glomers/maelstrom";
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type Registrations } from "../loader/loaded_program.ts";
-import { frameLocation } from "../../../output/stack_traces.ts";
+import { frameLocation } from "../../output/stack_traces.ts";
 
 /** The number of frames that reach from the simulator to the program. */
 const STACK_DEPTH = 24;

@@ -10,7 +10,7 @@ import { VirtualScheduler } from "../../../clock/scheduler.ts";
 import { type DataLoss } from "../../../disk/data_loss.ts";
 import { type KillKind } from "../../../disk/kill_kind.ts";
 import { Packet } from "../../../network/journal.ts";
-import { LogBudget } from "../../../output/log_limit.ts";
+import { LogBudget } from "../../../hosts/output/log_limit.ts";
 
 // cspell:ignore xyyyyyy
 

@@ -4,9 +4,9 @@ import {
   type LogChange,
   type LogRecord,
   parseLogRecord,
-} from "../../revealed_logs/log_records.ts";
-import { describeCommand } from "../../revealed_logs/entries.ts";
-import { LogRecorder } from "../../revealed_logs/recorder.ts";
+} from "../../../state/revealed_logs/log_records.ts";
+import { describeCommand } from "../../../state/revealed_logs/entries.ts";
+import { LogRecorder } from "../../../state/revealed_logs/recorder.ts";
 
 /** Returns a recorded node. `step` returns the records of one event. */
 function recordedNode(maxSize?: number) {

@@ -1,6 +1,6 @@
 /** Tests the invariants of grow-only sets. */
 import assert from "node:assert/strict";
-import { SetsInvariant } from "../../../invariants/general/sets.ts";
+import { SetsInvariant } from "../../../../state/invariants/general/sets.ts";
 import { type History } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 

@@ -1,7 +1,7 @@
 /** Tests which exceptions in a log count as programming errors. */
 import assert from "node:assert/strict";
-import { LogScanner } from "../../output/log_scanner.ts";
-import { keepReport } from "../../output/uncaught.ts";
+import { LogScanner } from "../../../hosts/output/log_scanner.ts";
+import { keepReport } from "../../../hosts/output/uncaught.ts";
 
 const FRAME = "\n    at add (file:///node.ts:7:3)";
 const BUG = `TypeError: x is undefined${FRAME}`;

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import {
   findShebangProblem,
   howToBuild,
-} from "../../executables/executable.ts";
+} from "../../../hosts/executables/executable.ts";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { assertMentions, loadWording } from "@glomers/test-support";
@@ -52,7 +52,7 @@ for (
 Deno.test("executable: valid scripts, binaries and missing files have no shebang problem", () => {
   assert.equal(findShebangProblem(Deno.execPath()), undefined);
   assert.equal(findShebangProblem("/nowhere"), undefined);
-  const run = new URL("../../../../run.sh", import.meta.url);
+  const run = new URL("../../../../../run.sh", import.meta.url);
   assert.equal(findShebangProblem(fileURLToPath(run)), undefined);
 });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   KafkaInvariant,
   type RevealedKafka,
-} from "../../../invariants/solutions/kafka.ts";
+} from "../../../../state/invariants/solutions/kafka.ts";
 import { type Op } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 

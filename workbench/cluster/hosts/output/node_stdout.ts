@@ -7,7 +7,7 @@
 import { Lines, stringifyJson, truncate } from "@glomers/common";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { type Body } from "@glomers/maelstrom";
-import { type NodeEvents } from "../hosts/node_host.ts";
+import { type NodeEvents } from "../node_host.ts";
 import { type Envelope, parseEnvelope } from "./node_output.ts";
 
 /**

@@ -4,11 +4,11 @@
  */
 import assert from "node:assert/strict";
 import { type RaftEntry } from "@glomers/maelstrom";
-import { lostWrite } from "../../../invariants/blocks/acknowledged.ts";
+import { lostWrite } from "../../../../state/invariants/blocks/acknowledged.ts";
 import {
   RaftInvariant,
   type RaftState,
-} from "../../../invariants/blocks/raft.ts";
+} from "../../../../state/invariants/blocks/raft.ts";
 import { type Op } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import {
   ReplicatedLogInvariant,
   type RevealedLog,
-} from "../../../invariants/blocks/replicated_log.ts";
+} from "../../../../state/invariants/blocks/replicated_log.ts";
 import {
   type RevealedMachine,
   StateMachineInvariant,
-} from "../../../invariants/blocks/state_machine.ts";
+} from "../../../../state/invariants/blocks/state_machine.ts";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

@@ -1,7 +1,7 @@
 /** Tests which frames of a stack trace belong to the node library. */
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
-import { locationOfReport } from "../../output/stack_traces.ts";
+import { locationOfReport } from "../../../hosts/output/stack_traces.ts";
 
 const PROGRAM = "/app/main.ts";
 
@@ -13,7 +13,7 @@ const blamedFile = (file: string): string | undefined =>
   ])?.file;
 
 Deno.test("library files: no file of lib/ is blamed for an exception", () => {
-  const folder = new URL("../../../../lib/", import.meta.url);
+  const folder = new URL("../../../../../lib/", import.meta.url);
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".ts"));
   assert.ok(files.includes("maelstrom.ts"));

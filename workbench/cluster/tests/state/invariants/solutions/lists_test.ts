@@ -8,7 +8,7 @@ import {
   ListsInvariant,
   type ListStamp,
   type Revealed,
-} from "../../../invariants/solutions/lists.ts";
+} from "../../../../state/invariants/solutions/lists.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

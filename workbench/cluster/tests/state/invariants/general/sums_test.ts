@@ -1,6 +1,6 @@
 /** Tests the invariants of the counter's per-node sums. */
 import assert from "node:assert/strict";
-import { SumsInvariant } from "../../../invariants/general/sums.ts";
+import { SumsInvariant } from "../../../../state/invariants/general/sums.ts";
 import { type History, type Op } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 

@@ -1,10 +1,10 @@
 /** Tests that a simulation checks the internal state of its nodes. */
 import assert from "node:assert/strict";
 import { type Node } from "@glomers/maelstrom";
-import { parseRun } from "../../options/flags/parse.ts";
-import { type Invariant } from "../../invariants/invariant.ts";
-import { Invariants } from "../../invariants/invariants.ts";
-import { simulate } from "../../run/run.ts";
+import { parseRun } from "../../../options/flags/parse.ts";
+import { type Invariant } from "../../../state/invariants/invariant.ts";
+import { Invariants } from "../../../state/invariants/invariants.ts";
+import { simulate } from "../../../run/run.ts";
 
 interface Count {
   value: number;

@@ -1,6 +1,6 @@
 /** Tests the invariants of the state that `txn.ts` reveals. */
 import assert from "node:assert/strict";
-import { Invariants } from "../../../invariants/invariants.ts";
+import { Invariants } from "../../../../state/invariants/invariants.ts";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

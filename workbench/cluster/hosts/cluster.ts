@@ -6,26 +6,26 @@
  */
 import { type Body, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
-import { type FailureLimit } from "./nemeses/failure_limit.ts";
-import { type NodeStep } from "./nemeses/fault_script.ts";
-import { type KillKind } from "./disk/kill_kind.ts";
+import { type FailureLimit } from "../nemeses/failure_limit.ts";
+import { type NodeStep } from "../nemeses/fault_script.ts";
+import { type KillKind } from "../disk/kill_kind.ts";
 import {
   type Disturbance,
   type Grudge,
   type GrudgeKind,
   Network,
-} from "./network/network.ts";
-import { type NodeHost } from "./hosts/node_host.ts";
+} from "../network/network.ts";
+import { type NodeHost } from "./node_host.ts";
 import { RunError } from "@glomers/common";
-import { type Victim } from "./nemeses/nemesis.ts";
+import { type Victim } from "../nemeses/nemesis.ts";
 import {
   type MalformedReply,
   RpcClient,
   type RpcResult,
-} from "./network/rpc_client.ts";
-import { type Scheduler } from "./clock/scheduler.ts";
-import { type UnexpectedReplies } from "./network/unexpected_replies.ts";
-import { type Service } from "./network/services.ts";
+} from "../network/rpc_client.ts";
+import { type Scheduler } from "../clock/scheduler.ts";
+import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
+import { type Service } from "../network/services.ts";
 
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;

@@ -10,13 +10,16 @@ import { assertMentions, loadWording } from "@glomers/test-support";
 import { wasmNode } from "@glomers/test-support/nodes";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { folderWith, needs } from "@glomers/test-support/system";
-import { AssertionWatcher, reportsAssertion } from "../../output/assertions.ts";
-import { simulate } from "../../run/run.ts";
-import { parseRun } from "../../options/flags/parse.ts";
-import { kindsOf } from "../../run/test_result.ts";
-import { reevaluateRun } from "../../run/reevaluate.ts";
-import { assertionDraft } from "../../run/verdict/assertion.ts";
-import { TestCluster } from "../../testing.ts";
+import {
+  AssertionWatcher,
+  reportsAssertion,
+} from "../../../hosts/output/assertions.ts";
+import { simulate } from "../../../run/run.ts";
+import { parseRun } from "../../../options/flags/parse.ts";
+import { kindsOf } from "../../../run/test_result.ts";
+import { reevaluateRun } from "../../../run/reevaluate.ts";
+import { assertionDraft } from "../../../run/verdict/assertion.ts";
+import { TestCluster } from "../../../testing.ts";
 
 const wording = loadWording(import.meta.url);
 const seeds = new InProcessSeeds();

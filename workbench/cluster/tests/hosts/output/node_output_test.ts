@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseEnvelope } from "../../output/node_output.ts";
+import { parseEnvelope } from "../../../hosts/output/node_output.ts";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

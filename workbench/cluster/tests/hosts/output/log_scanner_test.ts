@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type LoggedProblem } from "@glomers/checkers/run";
-import { LogScanner } from "../../output/log_scanner.ts";
+import { LogScanner } from "../../../hosts/output/log_scanner.ts";
 
 function scan(...lines: readonly string[]): LoggedProblem[] {
   const scanner = new LogScanner();

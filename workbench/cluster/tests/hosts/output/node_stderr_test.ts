@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { NodeStderr } from "../../output/node_stderr.ts";
+import { NodeStderr } from "../../../hosts/output/node_stderr.ts";
 
 const ERROR = "the snapshot is older than the log";
 
