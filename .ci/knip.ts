@@ -33,7 +33,7 @@ function packagePaths(): Record<string, string[]> {
 const PUBLIC = [
   "{lib/maelstrom,checkers/mod,checkers/linearizability/model}.ts",
   "workbench/{check/mod,testing,workloads/own}.ts",
-  "workbench/cluster/{testing,workloads/own}.ts",
+  "workbench/cluster/{run/testing,workloads/own}.ts",
   "workbench/cluster/{latencies/latency,nemeses/nemesis}.ts",
 ];
 

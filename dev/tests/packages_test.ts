@@ -158,7 +158,7 @@ Deno.test("packages: an import of a higher package is reported", () => {
   const graph = new Map([
     ["checkers/mod.ts", ["echo.ts"]],
     ["workbench/terminal/print.ts", ["checkers/mod.ts"]],
-    ["workbench/bundles/bundle.ts", ["workbench/cluster/errors.ts"]],
+    ["workbench/bundles/bundle.ts", ["workbench/cluster/base/errors.ts"]],
     ["workbench/store/store.ts", ["workbench/viewer/api/text.ts"]],
     ["workbench/search/api/mod.ts", ["workbench/viewer/api/text.ts"]],
   ]);

@@ -3,4 +3,4 @@
  *
  * @module
  */
-export { beforeFirstImport } from "../user_module.ts";
+export { beforeFirstImport } from "../base/user_module.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-export { Choices } from "../choices.ts";
+export { Choices } from "../base/choices.ts";
 export { latencies } from "../latencies/by_name.ts";
 export { displayPath } from "../options/flags/files.ts";
 export { numberedNodeIds } from "../options/flags/node_names.ts";
@@ -61,4 +61,4 @@ export {
   type RunOptions,
   type SimulatedRun,
 } from "../options/run_options.ts";
-export { isModulePath, objectsWith } from "../user_file.ts";
+export { isModulePath, objectsWith } from "../base/user_file.ts";

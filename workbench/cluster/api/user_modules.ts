@@ -3,5 +3,9 @@
  *
  * @module
  */
-export { importInTime, loadChoice, loadUserModule } from "../user_module.ts";
+export {
+  importInTime,
+  loadChoice,
+  loadUserModule,
+} from "../base/user_module.ts";
 export { loadWorkload } from "../workloads/load.ts";

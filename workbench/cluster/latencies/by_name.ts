@@ -5,8 +5,8 @@
  * @module
  */
 import { type LatencyDistribution } from "./latency.ts";
-import { Choices } from "../choices.ts";
-import { UnusableError } from "../errors.ts";
+import { Choices } from "../base/choices.ts";
+import { UnusableError } from "../base/errors.ts";
 import { Random } from "@glomers/common/random";
 
 const EXAMPLE = "`export default (mean, random) => 2 * mean * random.float()`";

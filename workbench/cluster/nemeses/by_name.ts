@@ -10,9 +10,9 @@ import { type FaultCycle, type Nemesis, type Victim } from "./nemesis.ts";
 import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
 import { kill, pause } from "./kill_and_pause.ts";
-import { Choices } from "../choices.ts";
+import { Choices } from "../base/choices.ts";
 import { type RunError } from "@glomers/common";
-import { UnusableError } from "../errors.ts";
+import { UnusableError } from "../base/errors.ts";
 import { guardCycle } from "./guard_cycle.ts";
 
 /** Whether every nemesis is certain to inject a fault that has an effect. */

@@ -8,7 +8,7 @@
 import { type History } from "@glomers/checkers/history";
 import { faultPeriods, isServed } from "@glomers/checkers/run";
 import { type Scheduler } from "../clock/scheduler.ts";
-import { failure } from "../completion.ts";
+import { failure } from "../network/completion.ts";
 import { type RpcResult } from "../network/rpc_client.ts";
 import { type RunOptions } from "../options/run_options.ts";
 

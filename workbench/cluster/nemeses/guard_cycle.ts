@@ -6,7 +6,7 @@
 import { messageOf } from "@glomers/maelstrom/basics";
 import { warn } from "@glomers/terminal";
 import { RunError } from "@glomers/common";
-import { UnusableError } from "../errors.ts";
+import { UnusableError } from "../base/errors.ts";
 import { type FaultCycle, type FaultOperation } from "./nemesis.ts";
 
 /**

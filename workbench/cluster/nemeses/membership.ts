@@ -13,7 +13,7 @@ import { ErrorCode, isCode, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
 import { type Random } from "@glomers/common/random";
 import { type RpcResult } from "../network/rpc_client.ts";
-import { failure } from "../completion.ts";
+import { failure } from "../network/completion.ts";
 import {
   type Ending,
   type FaultCycle,

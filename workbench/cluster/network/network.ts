@@ -11,7 +11,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
-import { ReceiverFlooded, UnknownDestination } from "../errors.ts";
+import { ReceiverFlooded, UnknownDestination } from "../base/errors.ts";
 import { BatchReceiver } from "./batch_receiver.ts";
 import { OrderedLinks } from "./ordered_links.ts";
 import { type Random } from "@glomers/common/random";

@@ -4,7 +4,7 @@
  * @module
  */
 import { type RunOptions } from "./run_options.ts";
-import { isModulePath } from "../user_file.ts";
+import { isModulePath } from "../base/user_file.ts";
 import { type Requirement } from "./option.ts";
 import { argumentsOf, OPTION_ROWS } from "./rows.ts";
 

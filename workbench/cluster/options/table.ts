@@ -11,7 +11,7 @@ import { FILE_SYSTEMS, type FileSystem } from "../disk/file_systems.ts";
 import { latencies } from "../latencies/by_name.ts";
 import { faults, type NemesisSchedule } from "../nemeses/by_name.ts";
 import { parseScheduleStep } from "./schedule_steps.ts";
-import { isModulePath } from "../user_file.ts";
+import { isModulePath } from "../base/user_file.ts";
 import {
   type Flag,
   list,

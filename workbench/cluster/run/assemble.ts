@@ -9,7 +9,7 @@ import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Journal, type JournalSink } from "../network/journal.ts";
 import { randomKillKinds } from "../disk/kill_kind.ts";
 import { type NodeHost } from "../hosts/node_host.ts";
-import { Knowledge } from "../knowledge.ts";
+import { Knowledge } from "../workloads/parts/knowledge.ts";
 import { Network } from "../network/network.ts";
 import { boundOf, type RunOptions } from "../options/run_options.ts";
 import { Random } from "@glomers/common/random";

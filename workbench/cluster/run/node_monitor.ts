@@ -14,7 +14,7 @@ import {
   UnknownDestination,
   UnsupportedError,
   UnusableError,
-} from "../errors.ts";
+} from "../base/errors.ts";
 import { NestingError, RunError } from "@glomers/common";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { AssertionWatcher } from "../hosts/output/assertions.ts";

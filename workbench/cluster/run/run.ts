@@ -11,7 +11,7 @@ import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";
 import { type JournalSink } from "../network/journal.ts";
 import { type RunOptions } from "../options/run_options.ts";
-import { loadChoice } from "../user_module.ts";
+import { loadChoice } from "../base/user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { Meter } from "./figures/meter.ts";

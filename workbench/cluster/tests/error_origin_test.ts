@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { message, type Program } from "@glomers/maelstrom";
 import { parseRun } from "../api/options.ts";
-import { UnusableError } from "../errors.ts";
+import { UnusableError } from "../base/errors.ts";
 import { simulate } from "../run/run.ts";
 
 const run = parseRun(

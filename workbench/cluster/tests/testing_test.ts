@@ -8,7 +8,7 @@ import {
   type Node,
   workloads,
 } from "@glomers/maelstrom";
-import { TestCluster } from "../testing.ts";
+import { TestCluster } from "../run/testing.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

@@ -6,8 +6,8 @@ import { latencies } from "../latencies/by_name.ts";
 import { faultCycles, nemeses } from "../nemeses/by_name.ts";
 import { type Victim } from "../nemeses/nemesis.ts";
 import { Random } from "@glomers/common/random";
-import { type ExportRequirements } from "../user_file.ts";
-import { loadChoice, loadUserModule } from "../user_module.ts";
+import { type ExportRequirements } from "../base/user_file.ts";
+import { loadChoice, loadUserModule } from "../base/user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 

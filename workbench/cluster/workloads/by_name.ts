@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Choices } from "../choices.ts";
+import { Choices } from "../base/choices.ts";
 import { RunError } from "@glomers/common";
-import { objectsWith } from "../user_file.ts";
+import { objectsWith } from "../base/user_file.ts";
 import { workloadSpecs } from "./mod.ts";
 import { type Workload } from "./workload.ts";
 

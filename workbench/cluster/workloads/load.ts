@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { loadChoice } from "../user_module.ts";
+import { loadChoice } from "../base/user_module.ts";
 import { workloadChoices } from "./by_name.ts";
 import { type Workload } from "./workload.ts";
 

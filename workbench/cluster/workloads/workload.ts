@@ -11,13 +11,13 @@ import {
   type Op,
 } from "@glomers/checkers/history";
 import { type Flags, type Values } from "@glomers/flags";
-import { UnusableError } from "../errors.ts";
-import { type Knowledge } from "../knowledge.ts";
+import { UnusableError } from "../base/errors.ts";
+import { type Knowledge } from "./parts/knowledge.ts";
 import { type Random } from "@glomers/common/random";
-import { type Completion, failure } from "../completion.ts";
+import { type Completion, failure } from "../network/completion.ts";
 import { type RpcResult } from "../network/rpc_client.ts";
 
-export { type Completion, failure } from "../completion.ts";
+export { type Completion, failure } from "../network/completion.ts";
 
 /** An operation that is to be invoked. */
 export interface Invocation {

@@ -6,7 +6,7 @@
  */
 import { type Body } from "@glomers/maelstrom";
 import { type Cluster } from "../cluster.ts";
-import { UnusableError } from "../../errors.ts";
+import { UnusableError } from "../../base/errors.ts";
 import { Packet } from "../../network/journal.ts";
 import { type RpcResult } from "../../network/rpc_client.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";

@@ -14,7 +14,7 @@ import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { RunError } from "@glomers/common";
-import { UnusableError } from "../../errors.ts";
+import { UnusableError } from "../../base/errors.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "../output/log_limit.ts";
 import { print } from "@glomers/terminal";

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { UnusableError } from "../../errors.ts";
+import { UnusableError } from "../../base/errors.ts";
 
 /**
  * The watchdog's shell script. It ignores SIGHUP, SIGINT and SIGTERM, and exits

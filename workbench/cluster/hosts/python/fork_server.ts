@@ -13,7 +13,7 @@
 import { Buffer } from "node:buffer";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { UncontrolledError } from "../../errors.ts";
+import { UncontrolledError } from "../../base/errors.ts";
 
 export const FRAME = {
   STDOUT: 1,

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { Random } from "@glomers/common/random";
 import { START_DATE } from "../../clock/start_date.ts";
-import { UncontrolledError } from "../../errors.ts";
+import { UncontrolledError } from "../../base/errors.ts";
 import {
   nodeArguments,
   nodeEnvironment,

@@ -6,7 +6,7 @@
 import { constants } from "node:os";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
-import { UncontrolledError } from "../../errors.ts";
+import { UncontrolledError } from "../../base/errors.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { messageOf } from "@glomers/maelstrom/basics";
-import { UnsupportedError, UnusableError } from "../../errors.ts";
+import { UnsupportedError, UnusableError } from "../../base/errors.ts";
 import { type SimulatedRun } from "../../options/run_options.ts";
 import { CAN_TRACE } from "./platform.ts";
 import type { Tracer } from "./tracer.ts";

@@ -22,7 +22,7 @@ import {
 } from "../executables/executable.ts";
 import { type Launcher, type ReviewedResult } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
-import { UnsupportedError, UnusableError } from "../../errors.ts";
+import { UnsupportedError, UnusableError } from "../../base/errors.ts";
 import {
   DATA_FOLDER,
   nodeArguments,

@@ -9,7 +9,7 @@ import {
   type FaultStep,
   parseFaultScript,
 } from "../../nemeses/fault_script.ts";
-import { isModulePath } from "../../user_file.ts";
+import { isModulePath } from "../../base/user_file.ts";
 import { list, pathArgument, UsageError } from "@glomers/flags";
 
 /**

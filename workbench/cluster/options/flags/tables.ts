@@ -6,7 +6,7 @@
  * @module
  */
 import { resolve } from "pathe";
-import { isModulePath } from "../../user_file.ts";
+import { isModulePath } from "../../base/user_file.ts";
 import { workloadSpecs } from "../../workloads/mod.ts";
 import {
   type Flag,

@@ -5,7 +5,7 @@
  */
 import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
-import { NodeExited } from "../../errors.ts";
+import { NodeExited } from "../../base/errors.ts";
 import { type RunError } from "@glomers/common";
 import { AssertionFailed } from "../../hosts/output/assertions.ts";
 import { assertionDraft } from "./assertion.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { UnusableError } from "../../errors.ts";
+import { UnusableError } from "../../base/errors.ts";
 import { type History } from "@glomers/checkers/history";
 import { didYouMean } from "@glomers/flags";
 import { DecidedInvariant } from "./general/decided.ts";

@@ -6,7 +6,7 @@ import { Random } from "@glomers/common/random";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";
 import { parseRun } from "../../options/flags/parse.ts";
 import { simulate } from "../../run/run.ts";
-import { TestCluster } from "../../testing.ts";
+import { TestCluster } from "../../run/testing.ts";
 import { durableSet } from "@glomers/test-support/nodes";
 import { exitReasonOf } from "@glomers/checkers/run";
 import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";

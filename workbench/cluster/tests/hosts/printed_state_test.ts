@@ -7,7 +7,7 @@ import fc from "@glomers/test-support/fast-check";
 import { folderWith, needs, shell } from "@glomers/test-support/system";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { parseRun } from "../../api/options.ts";
-import { UnusableError } from "../../errors.ts";
+import { UnusableError } from "../../base/errors.ts";
 import {
   MalformedState,
   parseStateLine,

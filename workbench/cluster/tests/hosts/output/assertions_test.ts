@@ -19,7 +19,7 @@ import { parseRun } from "../../../options/flags/parse.ts";
 import { kindsOf } from "../../../run/test_result.ts";
 import { reevaluateRun } from "../../../run/reevaluate.ts";
 import { assertionDraft } from "../../../run/verdict/assertion.ts";
-import { TestCluster } from "../../../testing.ts";
+import { TestCluster } from "../../../run/testing.ts";
 
 const wording = loadWording(import.meta.url);
 const seeds = new InProcessSeeds();

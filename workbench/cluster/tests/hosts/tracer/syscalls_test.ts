@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { parseSimulateOptions } from "@glomers/cli/commands";
-import { UnsupportedError } from "../../../errors.ts";
+import { UnsupportedError } from "../../../base/errors.ts";
 import { simulate } from "../../../run/run.ts";
 import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
 import { assertMentions } from "@glomers/test-support";

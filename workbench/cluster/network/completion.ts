@@ -4,7 +4,7 @@
  * @module
  */
 import { ErrorCode, RpcError } from "@glomers/maelstrom";
-import { type RpcResult } from "./network/rpc_client.ts";
+import { type RpcResult } from "./rpc_client.ts";
 
 /** The outcome of an operation. */
 export interface Completion {

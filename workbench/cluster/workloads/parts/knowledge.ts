@@ -5,9 +5,9 @@
  *
  * @module
  */
-import { type Packet } from "./network/journal.ts";
-import { type NodeHost } from "./hosts/node_host.ts";
-import { observedHost } from "./hosts/observed_host.ts";
+import { type Packet } from "../../network/journal.ts";
+import { type NodeHost } from "../../hosts/node_host.ts";
+import { observedHost } from "../../hosts/observed_host.ts";
 import { type Random } from "@glomers/common/random";
 
 /**

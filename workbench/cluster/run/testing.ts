@@ -15,25 +15,25 @@ import {
   RpcError,
 } from "@glomers/maelstrom";
 import { Random } from "@glomers/common/random";
-import { VirtualScheduler } from "./clock/scheduler.ts";
+import { VirtualScheduler } from "../clock/scheduler.ts";
 import {
   involvesClient,
   Journal,
   type JournalSink,
   type Packet,
-} from "./network/journal.ts";
-import { Network, type NetworkOptions } from "./network/network.ts";
-import { createServices } from "./network/services.ts";
-import { type KillKind } from "./disk/kill_kind.ts";
-import { type DiskOptions } from "./disk/simulated_disk.ts";
-import { reportsAssertion } from "./hosts/output/assertions.ts";
-import { SimulatedNode } from "./hosts/typescript/simulated_node.ts";
-import { Invariants } from "./state/invariants/invariants.ts";
+} from "../network/journal.ts";
+import { Network, type NetworkOptions } from "../network/network.ts";
+import { createServices } from "../network/services.ts";
+import { type KillKind } from "../disk/kill_kind.ts";
+import { type DiskOptions } from "../disk/simulated_disk.ts";
+import { reportsAssertion } from "../hosts/output/assertions.ts";
+import { SimulatedNode } from "../hosts/typescript/simulated_node.ts";
+import { Invariants } from "../state/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/common";
 
-export type { NetworkOptions } from "./network/network.ts";
-export type { FileSystem, FileSystemOptions } from "./disk/file_systems.ts";
-export type { DiskOptions } from "./disk/simulated_disk.ts";
+export type { NetworkOptions } from "../network/network.ts";
+export type { FileSystem, FileSystemOptions } from "../disk/file_systems.ts";
+export type { DiskOptions } from "../disk/simulated_disk.ts";
 export type {
   Drop,
   Journal,
@@ -43,7 +43,7 @@ export type {
   NetStats,
   Packet,
   Transfer,
-} from "./network/journal.ts";
+} from "../network/journal.ts";
 
 /**
  * The options for a cluster's size, network and disks. By default, the network
