@@ -10,7 +10,7 @@
  */
 
 import { type Anomaly, type Evidence } from "./findings/evidence.ts";
-import { nameKinds } from "./findings/kinds.ts";
+import { nameKinds } from "./findings/name_kinds.ts";
 import { type Finding, type FindingGroup } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";

@@ -5,7 +5,11 @@
  * @module
  */
 export { abridge } from "../findings/abridge.ts";
-export { anomalyNames } from "../findings/anomaly_names.ts";
+export {
+  anomalyNames,
+  type FindingType,
+  traitsOf,
+} from "../findings/finding_kinds.ts";
 export { describedDraft, operationsIn, textDraft } from "../findings/build.ts";
 export {
   eventFact,
@@ -18,6 +22,7 @@ export {
   type Description,
   type Draft,
   type Finding,
+  type FindingGroup,
   type SourceLocation,
   type Step,
 } from "../findings/finding.ts";
@@ -46,4 +51,3 @@ export {
 } from "../findings/text.ts";
 export { withoutType } from "../findings/types_differ.ts";
 export { displayValue, isNothing, nameOf, show } from "../findings/words.ts";
-export { mayExplainOthers } from "../findings/relevance.ts";

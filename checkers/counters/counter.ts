@@ -20,7 +20,7 @@ import {
 import { explainWrongRead, readStep } from "./wrong_reads.ts";
 import { say, type Sentence, token } from "../findings/sentence.ts";
 import { describedDraft } from "../findings/build.ts";
-import { type Draft } from "../findings/finding.ts";
+import { type Draft, type FindingGroup } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
@@ -131,7 +131,12 @@ export function checkCounter(
     }, explainFinalRead(read, sums));
   });
   const operations = errors.map(({ index }) => index);
-  const wrong = { type: "wrong", count: errors.length, operations, drafts };
+  const wrong: FindingGroup = {
+    type: "wrong",
+    count: errors.length,
+    operations,
+    drafts,
+  };
   const result: CheckResult = {
     ...(reads.length === 0
       ? nothingRead(

@@ -36,6 +36,7 @@ import {
   Graph,
   IntList,
 } from "./graph.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The edge labels, as bits of a mask. */
 export const Rel = { ww: 1, wr: 2, rw: 4, process: 8, realtime: 16 } as const;
@@ -54,7 +55,7 @@ export interface CycleEdge {
 
 /** A cycle, in which each step begins where the previous step ends. */
 export interface Cycle {
-  readonly type: string;
+  readonly type: FindingType;
   readonly steps: readonly CycleEdge[];
 }
 
@@ -123,8 +124,8 @@ export function findCycles(
  * Returns the anomaly type to report for a cycle when real-time edges link only
  * transactions that share a key.
  */
-export const toKeyRealtimeType = (type: string): string =>
-  type.replace(/-realtime$/, "-key-realtime");
+export const toKeyRealtimeType = (type: FindingType): FindingType =>
+  type.replace(/-realtime$/, "-key-realtime") as FindingType;
 
 /**
  * Merges consecutive real-time steps, because real-time order is transitive.
@@ -175,7 +176,7 @@ class ComponentSearch {
     return !this.#redundant.has(type);
   }
 
-  #add(steps: readonly CycleEdge[] | undefined, type?: string): void {
+  #add(steps: readonly CycleEdge[] | undefined, type?: FindingType): void {
     if (steps === undefined) return;
     this.#found.push({ type: type ?? classify(steps), steps });
     this.#redundant = impliedBy(this.#found.map(({ type }) => type));
@@ -394,7 +395,7 @@ function simpleCycle(walk: readonly CycleEdge[]): CycleEdge[] | undefined {
 }
 
 /** Returns the anomaly type of a cycle, based on its edges. */
-export function classify(steps: readonly CycleEdge[]): string {
+export function classify(steps: readonly CycleEdge[]): FindingType {
   const rels = steps.map(({ rel }) => rel);
   const count = rels.filter((rel) => rel === "rw").length;
   const isAdjacent = rels.some((rel, i) =>
@@ -414,7 +415,7 @@ export function classify(steps: readonly CycleEdge[]): string {
     : rels.includes("process")
     ? "-process"
     : "";
-  return type + suffix;
+  return `${type}${suffix}`;
 }
 
 /**

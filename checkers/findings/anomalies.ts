@@ -10,6 +10,7 @@ import { type CheckResult, type Evidence } from "../result.ts";
 import { type Draft, type FindingGroup } from "./finding.ts";
 import { reported } from "./stories.ts";
 import { draftOf, focusOf } from "./build.ts";
+import { type FindingType } from "./finding_kinds.ts";
 
 export { type Instance } from "./instance.ts";
 
@@ -111,7 +112,7 @@ export class Anomalies {
    * omitted, to the complete instance.
    */
   readonly #whole = new Map<Instance, Instance>();
-  readonly counts = new Map<string, number>();
+  readonly counts = new Map<FindingType, number>();
 
   /** @param history the history to which the instances refer */
   constructor(private readonly history: History) {}
@@ -120,7 +121,7 @@ export class Anomalies {
    * Counts an anomaly. `describe` is called only for the first few instances of
    * each type.
    */
-  add(type: string, describe: () => Instance): void {
+  add(type: FindingType, describe: () => Instance): void {
     const count = this.counts.get(type) ?? 0;
     this.counts.set(type, count + 1);
     if (count >= MAX_INSTANCES) return;
@@ -157,7 +158,7 @@ export class Anomalies {
   }
 
   /** Returns the findings for the first instances of a type. */
-  #drafts(type: string, count: number): Draft[] {
+  #drafts(type: FindingType, count: number): Draft[] {
     const instances = this.of(type);
     return instances.slice(0, count).map((instance) => {
       const elements = new Set(instances.map(({ element }) => element));
@@ -169,7 +170,7 @@ export class Anomalies {
   }
 
   /** Returns a group for each type, with at most `examples` findings in it. */
-  groups(types: readonly string[], examples = 0): FindingGroup[] {
+  groups(types: readonly FindingType[], examples = 0): FindingGroup[] {
     let diagramsLeft = MAX_DIAGRAMS;
     return types.map((type) => {
       const instances = this.of(type);

@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { anomalyName, formatAnomalyName } from "./anomaly_names.ts";
+import {
+  anomalyName,
+  type FindingType,
+  formatAnomalyName,
+} from "./finding_kinds.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { describeOperation, operationAt } from "./operation_words.ts";
@@ -27,7 +31,7 @@ const MAX_STEPS = 8;
  */
 export function draftOf(
   history: History,
-  type: string,
+  type: FindingType,
   instance: Instance,
   others: readonly unknown[] = [],
 ): Draft {
@@ -70,7 +74,7 @@ export function draftOf(
 
 /** Builds a finding from a checker's own description. */
 export function describedDraft(
-  type: string,
+  type: FindingType,
   { headline, ...description }: Description,
   ...details: readonly string[]
 ): Draft {
@@ -85,7 +89,7 @@ export function describedDraft(
 }
 
 /** Builds a finding from a message whose first line is its headline. */
-export function textDraft(type: string, text: string): Draft {
+export function textDraft(type: FindingType, text: string): Draft {
   const [headline] = text.split("\n", 1);
   return { type, headline: [headline], details: [text] };
 }

@@ -10,6 +10,7 @@
 import { type Anomaly, type Evidence } from "./evidence.ts";
 import { type Fact } from "./facts.ts";
 import { type Sentence, type Token } from "./sentence.ts";
+import { type FindingType } from "./finding_kinds.ts";
 
 /** A problem that makes a verdict invalid or unknown. */
 export interface Finding {
@@ -103,18 +104,23 @@ export interface Cause {
   readonly facts?: readonly Fact[];
 }
 
-/**
- * A finding before {@linkcode completeFindings} fills in the derived fields.
- */
-export type Draft =
+/** A finding of any type, before {@linkcode completeFindings} fills in the derived fields. */
+export type AnyDraft =
   & Omit<Finding, "id" | "steps" | "operations" | "messages">
   & Partial<Pick<Finding, "steps" | "operations" | "messages">>;
+
+/**
+ * A new finding, whose kind must be declared in `finding_kinds.ts`, or a
+ * complete one, which may come from a user's checker or a stored run.
+ */
+export type Draft = AnyDraft & { readonly type: FindingType } | Finding;
 
 /**
  * All instances of one type of anomaly, of which only a few are described. The
  * `explanation` defaults to the details of the drafts.
  */
 export interface FindingGroup extends Anomaly {
+  readonly type: FindingType;
   /** The examples. A checker that ranks them across types lists them itself. */
   readonly drafts?: readonly Draft[];
   /** The data for diagrams. */
@@ -134,7 +140,7 @@ export type Description = Partial<
  * type, and the messages in its steps are added to its `messages`. If a draft
  * has no `operations`, the operations in its steps are used.
  */
-export function completeFindings(drafts: readonly Draft[]): Finding[] {
+export function completeFindings(drafts: readonly AnyDraft[]): Finding[] {
   const counts = new Map<string, number>();
   return drafts.map((draft) => {
     const { type, steps = [], messages = [] } = draft;

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Anomaly } from "./evidence.ts";
-import { completeFindings, type Draft, type Finding } from "./finding.ts";
+import { type AnyDraft, completeFindings, type Finding } from "./finding.ts";
 import { type Story } from "./stories.ts";
 
 /** The fields of a result that can describe its problems. */
@@ -81,7 +81,7 @@ function convert(result: Described): Finding[] {
 function fromParagraph(
   text: string,
   { stories = [], anomalies = [] }: Described,
-): Draft {
+): AnyDraft {
   // Checkers of multi-key histories prefix each paragraph with its key, so
   // compare only the end of the text.
   const story = stories.find(({ exactly }) => text.endsWith(exactly));

@@ -8,6 +8,7 @@ import { mentionsTimeout } from "../run/failures.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { say } from "./sentence.ts";
+import { traitsOf } from "./finding_kinds.ts";
 
 const isFailedTimeout = (event: Op | undefined): event is Op =>
   event?.type === "fail" && mentionsTimeout(event);
@@ -32,16 +33,6 @@ export function timeoutCause(failed: readonly Pair[]): Cause | undefined {
 }
 
 /**
- * The anomaly types in which an operation observes the effect of a failed
- * write.
- */
-const ABORTED_READS: ReadonlySet<string> = new Set([
-  "aborted",
-  "G1a",
-  "dirty-update",
-]);
-
-/**
  * Returns the cause of an aborted read whose writer timed out. Treating the
  * write as successful removes the anomaly, provided that the write began before
  * its value was observed.
@@ -50,7 +41,7 @@ export function abortedReadCause(
   type: string,
   operations: readonly Pair[],
 ): Cause | undefined {
-  if (!ABORTED_READS.has(type)) return undefined;
+  if (traitsOf({ type }).pattern !== "aborted-read") return undefined;
   const failed = operations.filter(({ complete }) => complete?.type === "fail");
   const beganInTime = ({ invoke }: Pair): boolean =>
     operations.every(({ complete }) =>

@@ -7,7 +7,10 @@
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { describeCycle } from "../findings/describe_cycle.ts";
-import { formatAnomalyName } from "../findings/anomaly_names.ts";
+import {
+  type FindingType,
+  formatAnomalyName,
+} from "../findings/finding_kinds.ts";
 import { type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
 import { say } from "../findings/sentence.ts";
@@ -33,7 +36,7 @@ const ROOT_ANOMALIES: readonly string[] = [
  * Returns a paragraph that defines an anomaly type and explains its first
  * instance.
  */
-export function paragraphOf(anomalies: Anomalies, type: string): string {
+export function paragraphOf(anomalies: Anomalies, type: FindingType): string {
   return `kafka, ${type} (${anomalies.counts.get(type)}): ${
     meanings[type]
   }.\n` +
@@ -50,7 +53,7 @@ export function paragraphOf(anomalies: Anomalies, type: string): string {
 export function kafkaFindings(
   history: History,
   anomalies: Anomalies,
-  types: readonly string[],
+  types: readonly FindingType[],
   pollsAreIncomplete: boolean,
 ): Draft[] {
   const order = [
@@ -77,7 +80,7 @@ export function kafkaFindings(
 
 function findingOf(
   history: History,
-  type: string,
+  type: FindingType,
   instance: Instance,
   paragraph: string,
 ): Draft {

@@ -25,6 +25,7 @@ import {
 import { seconds } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The maximum number of skipped messages that a result lists. */
 const SKIPPED_SHOWN = 8;
@@ -155,8 +156,8 @@ export function findDisorder(
       pollsAreIncomplete ||= between(key, from, to).some(wasPolled);
     }
     const kind = isSend ? "send" : "poll";
-    const type = (isInternal ? "int-" : "") +
-      (delta > 1 ? `${kind}-skip` : `nonmonotonic-${kind}`);
+    const type = ((isInternal ? "int-" : "") +
+      (delta > 1 ? `${kind}-skip` : `nonmonotonic-${kind}`)) as FindingType;
     anomalies.add(type, () => {
       const place = (e: number) =>
         `offset ${logs.offsetAt[e]} (${format.message(logs.messageAt.at(e))})`;

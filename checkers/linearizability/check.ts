@@ -20,6 +20,7 @@ import { type FindingGroup } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Limits } from "./search/search.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** Options of {@linkcode checkLinearizability}. */
 export interface LinearizabilityOptions {
@@ -177,7 +178,7 @@ const MAX_REPORTED = 3;
 
 /** Counts the decisions with the given verdict, and describes the first few. */
 export function groupOf(
-  type: string,
+  type: FindingType,
   decisions: readonly (PartDecision | undefined)[],
   verdict: Validity,
 ): FindingGroup {

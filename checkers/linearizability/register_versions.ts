@@ -13,6 +13,7 @@ import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
 import { eventName, shorten } from "../findings/words.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The field of an `ok` event that holds the version. */
 export const VERSION_FIELD = "toldVersion";
@@ -49,7 +50,7 @@ export function checkVersions(history: History, isKeyed: boolean): CheckResult {
     const before = new Map<Op["process"], Versioned | undefined>();
     let highest: Versioned | undefined;
     const add = (
-      type: string,
+      type: FindingType,
       earlier: Versioned,
       later: Versioned,
       why: string,

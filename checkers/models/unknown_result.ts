@@ -7,6 +7,7 @@ import { type CheckResult } from "../result.ts";
 import { say } from "../findings/sentence.ts";
 import { describedDraft } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /**
  * Returns an unknown verdict with one anomaly of the given type.
@@ -14,7 +15,7 @@ import { reported } from "../findings/stories.ts";
  * @param operations the indices of the events that the text refers to
  */
 export function unknownResult(
-  type: string,
+  type: FindingType,
   headline: string,
   text: string,
   operations: readonly number[] = [],

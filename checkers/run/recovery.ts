@@ -215,13 +215,13 @@ export function checkRecovery(
   );
   const violations = [
     {
-      type: "stuck",
+      type: "stuck" as const,
       affected: stuck,
       predicate: "never recovered",
       description: describeStuck(since, stuck),
     },
     {
-      type: "late-recovery",
+      type: "late-recovery" as const,
       affected: late,
       predicate: "recovered too late",
       description: describeLate(since, late),

@@ -5,7 +5,6 @@
  */
 import { Anomalies, MAX_FINDINGS, verdictOf } from "../findings/anomalies.ts";
 import {
-  type Anomaly,
   type CheckResult,
   combine,
   type Forms,
@@ -27,7 +26,7 @@ import { SetFindings } from "./set_findings.ts";
 import { addForks, addReversals, findReversals } from "./set_order.ts";
 import { counted, stringifyJson } from "@glomers/common";
 import { seconds } from "../findings/words.ts";
-import { type Draft } from "../findings/finding.ts";
+import { type Draft, type FindingGroup } from "../findings/finding.ts";
 import { token } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
 import { describedDraft, textDraft } from "../findings/build.ts";
@@ -493,7 +492,7 @@ function summarize(
 }
 
 /** An anomaly that Maelstrom does not look for, with its findings. */
-interface Violation extends Omit<Anomaly, "explanation"> {
+interface Violation extends Omit<FindingGroup, "explanation"> {
   /** A noun phrase for the property that Maelstrom ignores. */
   readonly ignores: string;
   readonly drafts: readonly Draft[];

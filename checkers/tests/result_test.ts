@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import {
-  type Anomaly,
   anomalyTypes,
   asMaelstrom,
   type CheckResult,
@@ -22,10 +21,12 @@ import { type Node } from "@glomers/maelstrom";
 import { textDraft } from "../findings/build.ts";
 import { loadWording } from "@glomers/test-support";
 import { history, op } from "@glomers/test-support/histories";
+import { type FindingGroup } from "../findings/finding.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 const wording = loadWording(import.meta.url);
 
-const anomaly = (type: string, ...explanation: string[]) => ({
+const anomaly = (type: FindingType, ...explanation: string[]) => ({
   type,
   count: explanation.length,
   explanation,
@@ -36,7 +37,7 @@ const anomaly = (type: string, ...explanation: string[]) => ({
  */
 function withIgnored(
   result: CheckResult,
-  anomaly: Anomaly,
+  anomaly: FindingGroup,
   ignores: string,
 ): CheckResult {
   const { type, explanation = [] } = anomaly;

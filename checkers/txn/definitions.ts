@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { anomalyName } from "../findings/anomaly_names.ts";
+import { anomalyName } from "../findings/finding_kinds.ts";
 
 /** The definition of each anomaly, from the most severe to the least. */
 const definitions: Readonly<Record<string, string>> = {

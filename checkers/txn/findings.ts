@@ -9,7 +9,10 @@ import {
 } from "../dependencies/consistency_models.ts";
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
-import { formatAnomalyName } from "../findings/anomaly_names.ts";
+import {
+  type FindingType,
+  formatAnomalyName,
+} from "../findings/finding_kinds.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { type Description, type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
@@ -24,7 +27,7 @@ import { visibilityAnomalies } from "./visibility.ts";
 const SKEWS: readonly string[] = ["G-single-item", "G2-item"];
 
 /** Anomalies that are reported first because they cause other anomalies. */
-const ROOT_ANOMALIES: readonly string[] = [
+const ROOT_ANOMALIES: readonly FindingType[] = [
   "garbage-read",
   "duplicate-elements",
   "G1a",
@@ -47,7 +50,7 @@ function dependsOnOrder(type: string): boolean {
 }
 
 /** Omits the types that were inferred from an unreliable version order. */
-export function reliableTypes(types: readonly string[]): string[] {
+export function reliableTypes<T extends string>(types: readonly T[]): T[] {
   const isUnordered = types.some((type) => UNORDERED.has(type));
   return types.filter((type) => !(isUnordered && dependsOnOrder(type)));
 }
@@ -67,13 +70,13 @@ export interface FindingContext {
  * models forbid. Root causes come first, and then the shortest timelines.
  */
 export function anomalyFindings(
-  types: readonly string[],
+  types: readonly FindingType[],
   anomalies: Anomalies,
   { history, models, ruledOut, recheck }: FindingContext,
 ): Draft[] {
   const roots = ROOT_ANOMALIES.filter((type) => types.includes(type));
   const explained = reliableTypes([...new Set([...roots, ...types])]);
-  const title = (type: string): string =>
+  const title = (type: FindingType): string =>
     `${type} (${anomalies.counts.get(type)})`;
   const others = types.filter((type) => !explained.includes(type));
   const conclusion = [
@@ -136,7 +139,7 @@ function isReadSkew(
 
 /** An instance of an anomaly with its description. */
 interface Example {
-  readonly type: string;
+  readonly type: FindingType;
   readonly instance: Instance;
   readonly description: Description;
 }
@@ -187,7 +190,7 @@ function modelInWords(model: string): string {
  * @param undecided the models that could be neither proven nor refuted
  */
 export function inconclusiveFinding(
-  type: string,
+  type: FindingType,
   undecided: readonly string[],
 ): Draft {
   switch (type) {

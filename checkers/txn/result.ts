@@ -134,17 +134,19 @@ export function verdict(
   // aborted read (G1a) shows that transactions did interact.
   const isEmpty = caveats.isEmpty && !anomalies.counts.has("G1a");
   const unsure = [
-    ...(isEmpty ? ["empty-transaction-graph"] : []),
+    ...(isEmpty ? ["empty-transaction-graph" as const] : []),
     // The search for G-single cycles is the only one that can stop early. An
     // incomplete search does not matter if G-nonadjacent is also prohibited,
     // because the G-nonadjacent search finds every cycle that the G-single
     // search missed.
     ...(caveats.isIncomplete && prohibited.has("causality-violation") &&
         !prohibited.has("G-nonadjacent-item")
-      ? ["cycle-search-timeout"]
+      ? ["cycle-search-timeout" as const]
       : []),
   ];
-  const unknown = undecided.length > 0 ? [...unsure, "undecided"] : unsure;
+  const unknown = undecided.length > 0
+    ? [...unsure, "undecided" as const]
+    : unsure;
   if (violations.length + unknown.length === 0) {
     if (!caveats.isEmpty) return { valid: true };
     const ignores = ["aborted reads in a history without dependencies"];

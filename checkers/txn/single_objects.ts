@@ -18,13 +18,14 @@ import {
 } from "../dependencies/consistency_models.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { type Transactions } from "./transactions.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 interface Interpretation {
   readonly parts: "keys" | "operations";
   /** The model that the parts must satisfy. */
   readonly model: string;
   /** The anomaly type under which a violation is reported. */
-  readonly anomaly: string;
+  readonly anomaly: FindingType;
 }
 
 const interpretations: Readonly<Record<string, Interpretation>> = {

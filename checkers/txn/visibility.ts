@@ -28,6 +28,7 @@ import {
 } from "../findings/anomalies.ts";
 import { brief, show } from "../findings/words.ts";
 import { NIL, type Transactions } from "./transactions.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The visibility anomalies, each with the property that Maelstrom ignores. */
 export const visibilityAnomalies: Readonly<Record<string, string>> = {
@@ -227,7 +228,7 @@ class Search {
    * although another read in `t` observed that transaction.
    */
   #findUnseen(
-    type: string,
+    type: FindingType,
     t: number,
     reads: readonly number[],
     isOnlyAfter = false,
@@ -257,7 +258,7 @@ class Search {
   }
 
   #unseen(
-    type: string,
+    type: FindingType,
     t: number,
     writer: number,
     shown: number,

@@ -22,6 +22,7 @@ import { stepsOf } from "../findings/build.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
 import { eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The bank's accounts and rules. */
 export interface BankOptions {
@@ -295,7 +296,7 @@ function errorOf(
   accounts: Accounts | undefined,
   total: bigint | undefined,
   allowNegative: boolean,
-): readonly [type: string, why: () => string] | undefined {
+): readonly [type: FindingType, why: () => string] | undefined {
   const names = (subset: Balances) =>
     subset.map(([account]) => account).join(", ");
   const foreign = balances.filter(([account]) =>

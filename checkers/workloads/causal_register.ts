@@ -13,6 +13,7 @@ import { type CheckResult } from "../result.ts";
 import { counted, sameJson, stringifyJson } from "@glomers/common";
 import { eventName } from "../findings/words.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
+import { type FindingType } from "../findings/finding_kinds.ts";
 
 /** The state of a register after an operation. */
 interface Register {
@@ -110,7 +111,7 @@ export function checkCausalRegister(history: History): CheckResult {
 function step(
   register: Register,
   { f, value, position, link }: Op,
-): readonly [type: string, why: string] | undefined {
+): readonly [type: FindingType, why: string] | undefined {
   const isLinked = link === "init" || same(link, register.position);
   if (!isLinked) {
     return [

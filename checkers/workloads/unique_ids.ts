@@ -7,7 +7,11 @@ import { type History, type Op } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { MAX_FINDINGS, nothingRead } from "../findings/anomalies.ts";
 import { eventFact } from "../findings/facts.ts";
-import { type Cause, type Draft } from "../findings/finding.ts";
+import {
+  type Cause,
+  type Draft,
+  type FindingGroup,
+} from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
 import { describedDraft, stepsOf } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
@@ -43,7 +47,7 @@ export function checkUniqueIds(history: History): CheckResult {
   const drafts = groups.slice(0, MAX_FINDINGS)
     .map((group) => duplicateDraft(history, group, groups));
   const operations = groups.flat().map(({ index }) => index);
-  const found = {
+  const found: FindingGroup = {
     type: "duplicated",
     count: groups.length,
     operations,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { anomalyName } from "../../findings/anomaly_names.ts";
+import { anomalyName } from "../../findings/finding_kinds.ts";
 import { meanings } from "../../kafka/words.ts";
 import { singleObjectAnomalies } from "../../txn/single_objects.ts";
 import { visibilityAnomalies } from "../../txn/visibility.ts";

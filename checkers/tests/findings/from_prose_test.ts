@@ -15,12 +15,13 @@ import { reported, type Story } from "../../findings/stories.ts";
 import { combine } from "../../result.ts";
 import { checkSet } from "../../sets/set.ts";
 import { history, op } from "@glomers/test-support/histories";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 const builtIn = checkSet(
   history(...op(0, "add", 1), ...op(1, "read", null, [])),
 );
 
-const draft = (type: string, ...details: string[]): Draft => ({
+const draft = (type: FindingType, ...details: string[]): Draft => ({
   type,
   headline: [type],
   details,
@@ -128,8 +129,14 @@ Deno.test("from prose: replacing the checkers' findings keeps the others in plac
 });
 
 Deno.test("completeFindings: numbers each type separately, and renumbers", () => {
-  const findings = completeFindings(["a", "b", "a"].map((type) => draft(type)));
-  assert.deepEqual(findings.map(({ id }) => id), ["a-1", "b-1", "a-2"]);
+  const findings = completeFindings(
+    (["lost", "stale", "lost"] as const).map((type) => draft(type)),
+  );
+  assert.deepEqual(findings.map(({ id }) => id), [
+    "lost-1",
+    "stale-1",
+    "lost-2",
+  ]);
   assert.deepEqual(completeFindings(findings), findings);
   assert.equal(completeFindings(findings.slice(2))[0].id, "a-1");
 });
@@ -141,8 +148,8 @@ Deno.test("completeFindings: takes references from the timeline without repeats"
     { at: 2, text: [], message: 5 },
   ];
   const [derived, explicit] = completeFindings([
-    { ...draft("a"), steps },
-    { ...draft("a"), steps, operations: [7, 7], messages: [9, 5] },
+    { ...draft("lost"), steps },
+    { ...draft("lost"), steps, operations: [7, 7], messages: [9, 5] },
   ]);
   assert.deepEqual([derived.operations, derived.messages], [[0], [0, 5]]);
   assert.deepEqual([explicit.operations, explicit.messages], [[7], [9, 5, 0]]);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import {
+  type AnyDraft,
   completeFindings,
-  type Draft,
   type Step,
 } from "../../findings/finding.ts";
 import { token } from "../../findings/sentence.ts";
@@ -16,7 +16,7 @@ function steps(count: number): Step[] {
   }));
 }
 
-function draft(type: string, name: string, stepCount = 2): Draft {
+function draft(type: string, name: string, stepCount = 2): AnyDraft {
   return {
     type,
     headline: [`HEADLINE-${name}`],
@@ -27,14 +27,14 @@ function draft(type: string, name: string, stepCount = 2): Draft {
   };
 }
 
-function format(drafts: readonly Draft[], verbose = false): string {
+function format(drafts: readonly AnyDraft[], verbose = false): string {
   return formatFindings(completeFindings(drafts), { verbose }).join("\n\n");
 }
 
 /** Returns the placeholders of the drafts that a text contains, in order. */
 const partsOf = (text: string): string[] => text.match(/[A-Z]{4,}-\w+/g) ?? [];
 
-const many: readonly Draft[] = [
+const many: readonly AnyDraft[] = [
   draft("lost", "a"),
   draft("lost", "b"),
   draft("stale", "c"),
@@ -78,7 +78,7 @@ Deno.test("finding text: a long timeline keeps its first and last steps", () => 
 });
 
 Deno.test("finding text: details that begin with the headline replace it", () => {
-  const crash: Draft = {
+  const crash: AnyDraft = {
     type: "error",
     headline: ["HEADLINE-a"],
     details: ["HEADLINE-a\n  STDERR-a"],
@@ -112,7 +112,7 @@ Deno.test("finding text: layout", () => {
 
 Deno.test("finding text: a further finding is named only if it is related to the first", () => {
   const subject = token(5);
-  const isNamed = (further: Partial<Draft>, first: Partial<Draft> = {}) =>
+  const isNamed = (further: Partial<AnyDraft>, first: Partial<AnyDraft> = {}) =>
     partsOf(format([
       { ...draft("lost", "a"), subject, ...first },
       { ...draft("stale", "b", 0), ...further },

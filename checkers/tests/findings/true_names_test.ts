@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { assertVerified, verifyFindings } from "@glomers/test-support/evidence";
 import { transactionHistory } from "@glomers/test-support/histories";
-import { nameKinds } from "../../findings/kinds.ts";
+import { nameKinds } from "../../findings/name_kinds.ts";
 import { formatFindings } from "../../findings/text.ts";
 import { type History, NEMESIS, type Op } from "../../history.ts";
 import { check, type CheckOptions, type Finding } from "../../mod.ts";

@@ -11,7 +11,7 @@ import {
 import {
   anomalyName,
   formatAnomalyName,
-} from "../../findings/anomaly_names.ts";
+} from "../../findings/finding_kinds.ts";
 import { type CheckResult, type Validity, worst } from "../../result.ts";
 import { type Finding } from "../../findings/finding.ts";
 import { hasNoDependencies } from "../each_model.ts";

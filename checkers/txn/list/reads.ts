@@ -12,6 +12,7 @@ import {
 import { brief, show } from "../../findings/words.ts";
 import { type ListVersions, NOBODY, startsWith } from "./versions.ts";
 import { NIL } from "../transactions.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 /**
  * Adds the anomalies that do not depend on the order of transactions.
@@ -199,7 +200,7 @@ class Check {
   }
 
   #report(
-    type: string,
+    type: FindingType,
     t: number,
     m: number,
     v: number,

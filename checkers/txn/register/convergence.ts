@@ -1,8 +1,12 @@
 import { type History, NEMESIS, type Op, who } from "../../history.ts";
-import { type Anomaly, type CheckResult } from "../../result.ts";
+import { type CheckResult } from "../../result.ts";
 import { capital, parseJson, stringifyJson } from "@glomers/common";
 import { displayValue, nameOf } from "../../findings/words.ts";
-import { type Draft, type Step } from "../../findings/finding.ts";
+import {
+  type Draft,
+  type FindingGroup,
+  type Step,
+} from "../../findings/finding.ts";
 import { say } from "../../findings/sentence.ts";
 import { describedDraft } from "../../findings/build.ts";
 import { eventStep } from "../../findings/steps.ts";
@@ -11,6 +15,7 @@ import { reported } from "../../findings/stories.ts";
 import { isEmptyValue } from "../nothing_stored.ts";
 import { elleFields } from "../result.ts";
 import { displayAgainst } from "../../findings/differences.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 /** The maximum number of keys that an explanation lists. */
 const MAX_LISTED_KEYS = 3;
@@ -144,7 +149,7 @@ export function needsSecondRound(history: History): boolean {
 }
 
 function divergenceFinding(
-  { type, explanation = [] }: Anomaly,
+  { type, explanation = [] }: FindingGroup,
   differences: ReadonlyMap<string, readonly [FinalValue, FinalValue]>,
 ): Draft {
   const [[name, reads]] = differences;
@@ -157,7 +162,7 @@ function divergenceFinding(
 }
 
 function forgottenFinding(
-  { type, explanation = [] }: Anomaly,
+  { type, explanation = [] }: FindingGroup,
   { key, value, writer, read }: Forgotten,
 ): Draft {
   const client = capital(who(writer));
@@ -329,10 +334,10 @@ function findForgotten(
  * are no such keys.
  */
 function anomalyOf(
-  type: string,
+  type: FindingType,
   definition: string,
   keys: readonly string[],
-): Anomaly[] {
+): FindingGroup[] {
   if (keys.length === 0) return [];
   const more = keys.length - MAX_LISTED_KEYS;
   const paragraph = [

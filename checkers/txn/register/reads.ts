@@ -12,6 +12,7 @@ import {
 import { brief, show } from "../../findings/words.ts";
 import { NOBODY, type RegisterVersions } from "./versions.ts";
 import { NIL, type Transactions } from "../transactions.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 /**
  * Adds the anomalies that do not depend on the order of transactions. Also
@@ -137,7 +138,7 @@ class Check {
   }
 
   #report(
-    type: string,
+    type: FindingType,
     t: number,
     m: number,
     writer: number,
@@ -162,7 +163,12 @@ class Check {
     });
   }
 
-  #internal(t: number, m: number, state: number, type = "internal"): void {
+  #internal(
+    t: number,
+    m: number,
+    state: number,
+    type: FindingType = "internal",
+  ): void {
     this.anomalies.add(type, () => {
       const { ops, keys, key, version } = this.txns;
       const value = this.versions.value(version[m]);

@@ -36,10 +36,11 @@ import { INITIAL, type Registers } from "./registers.ts";
 import { transactionOf, type Transactions } from "../transactions.ts";
 import { violations, type WeakDecision } from "./weak.ts";
 import { writtenBy } from "./weak_models.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 type Guarantee = "read-your-writes" | "monotonic-reads" | "PRAM";
 
-const anomalyOf: Readonly<Record<Guarantee, string>> = {
+const anomalyOf: Readonly<Record<Guarantee, FindingType>> = {
   "read-your-writes": "missing-your-writes",
   "monotonic-reads": "non-monotonic-reads",
   "PRAM": "session-order-violation",

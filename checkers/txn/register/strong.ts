@@ -19,6 +19,7 @@ import { type Problem, type SolverLevel } from "../solver/problem.ts";
 import { prove, typeOfProof } from "../solver/prove.ts";
 import { ProofFormatter } from "../solver/explain_proof.ts";
 import { type Transactions } from "../transactions.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 /**
  * The time order that a commit order must respect in addition to the data
@@ -63,7 +64,7 @@ export interface OrderDecision {
   /**
    * Adds the anomaly that refutes a model, if any, and returns the added types.
    */
-  readonly report: (anomalies: Anomalies) => readonly string[];
+  readonly report: (anomalies: Anomalies) => readonly FindingType[];
 }
 
 /**

@@ -20,12 +20,13 @@ import {
   type VisibilityLevel,
   type WeakDecision,
 } from "./weak.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 interface Model {
   readonly level: VisibilityLevel;
   readonly hasSessions: boolean;
   /** The anomaly type of the model's violations. */
-  readonly anomaly: string;
+  readonly anomaly: FindingType;
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   type SolverLevel,
   type WriterPair,
 } from "./problem.ts";
+import { type FindingType } from "../../findings/finding_kinds.ts";
 
 /** A cycle whose edges may depend on the order of two writers. */
 type Cycle = readonly SolverEdge[];
@@ -73,7 +74,7 @@ const suffixes = ["", "-process", "-realtime"];
  * combines the least severe type among the cycles with the strongest time order
  * (session or real-time) that any of them uses.
  */
-export function typeOfProof(proof: Proof): string {
+export function typeOfProof(proof: Proof): FindingType {
   const types = cyclesOf(proof).map((cycle) => classify(cycle.map(stepOf)));
   const kind = kinds.findLast((kind) =>
     types.some((type) => suffixes.some((suffix) => type === kind + suffix))
@@ -81,7 +82,7 @@ export function typeOfProof(proof: Proof): string {
   const suffix = suffixes.findLast((candidate) =>
     types.some((type) => type.endsWith(candidate))
   );
-  return `${kind}${suffix}`;
+  return `${kind}${suffix}` as FindingType;
 }
 
 export function stepOf({ from, to, rel }: SolverEdge): CycleEdge {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding, say } from "@glomers/checkers/findings";
+import { type Finding, say, traitsOf } from "@glomers/checkers/findings";
 import { stringifyJson } from "@glomers/common";
 import { lessonFor } from "@glomers/lessons/links";
 import { type RunDocument } from "../run/document.ts";
@@ -16,12 +16,6 @@ export const LOCAL_WORKLOADS: ReadonlySet<string> = new Set([
   "unique-ids",
 ]);
 
-/** The types of finding in which two requests were given the same identifier. */
-const COLLISIONS: ReadonlySet<string> = new Set([
-  "duplicated",
-  "inconsistent-offsets",
-]);
-
 /**
  * Adds a cause to a finding that involves several nodes, if the journal proves
  * that the nodes never communicated.
@@ -30,7 +24,7 @@ export function explainByIsolation(
   run: RunDocument,
   finding: Finding,
 ): Finding {
-  return COLLISIONS.has(finding.type)
+  return traitsOf(finding).pattern === "collision"
     ? explainCollision(run, finding)
     : explainDisagreement(run, finding);
 }

@@ -8,6 +8,7 @@ import {
   type Draft,
   type Finding,
   type Story,
+  traitsOf,
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type NetStats } from "../network/journal.ts";
@@ -28,8 +29,8 @@ import { isAssertion } from "./verdict/assertion.ts";
 export const INVARIANT = "invariant-";
 
 /** Checks whether a finding is about an invariant or a data race. */
-export const isViolation = ({ type }: Draft): boolean =>
-  type.startsWith(INVARIANT) || type === DATA_RACE;
+export const isViolation = (finding: Draft): boolean =>
+  traitsOf(finding).isInternal ?? false;
 
 /** The type of the finding for a data race, which counts as a violation. */
 export const DATA_RACE = "data-race";

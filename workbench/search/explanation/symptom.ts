@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding, plain } from "@glomers/checkers/findings";
+import { type Finding, plain, traitsOf } from "@glomers/checkers/findings";
 import { isClient, type Op, pairs } from "@glomers/checkers/history";
 import { stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "@glomers/cluster";
@@ -14,15 +14,6 @@ import { isSetup, type MessageIndex, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
 
-/** The types of finding that are about requests that do not succeed. */
-const STALLS = [
-  "stuck",
-  "late-recovery",
-  "unreadable",
-  "unavailable",
-  "never-ok",
-  "nothing-succeeded",
-];
 /** The largest number of operations and of values to follow. */
 const MAX_OPERATIONS = 5;
 /** The largest number of simultaneous events that may have triggered a crash. */
@@ -63,7 +54,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
   ).join(" ");
   const unserved = triggers.length > 0 ? undefined : firstUnserved(operations);
   const isStall = triggers.length === 0 &&
-    (STALLS.includes(finding.type) ||
+    (traitsOf(finding).category === "liveness" ||
       cited.every(({ complete }) => complete?.type !== "ok"));
   // A finding that cites only a write is about what did not happen afterward.
   const values = isStall ? [] : valuesOf(finding, text, cited, operations);

@@ -7,6 +7,7 @@
 import {
   type Draft,
   type Fact,
+  type FindingType,
   plain,
   say,
   type Step,
@@ -23,7 +24,7 @@ import { type FailedRequest } from "./failures.ts";
  * run invalid.
  */
 export interface Bug {
-  readonly draft: Omit<Draft, "details">;
+  readonly draft: Omit<Draft, "details"> & { readonly type: FindingType };
   /**
    * Paragraphs that follow the headline and the cause when the bug is shown in
    * full.

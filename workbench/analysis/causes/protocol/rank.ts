@@ -7,9 +7,9 @@
 import {
   type Draft,
   type Finding,
-  mayExplainOthers,
   plain,
   say,
+  traitsOf,
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunDocument } from "../../run/document.ts";
@@ -32,20 +32,8 @@ interface Ranking {
   readonly minorNotes: readonly string[];
 }
 
-/** The types of finding about requests that did not succeed. */
-const LIVENESS_TYPES: ReadonlySet<string> = new Set([
-  "never-ok",
-  "unavailable",
-  "stuck",
-  "late-recovery",
-  "unreadable",
-]);
-
-/** The types of finding that already explain why replies are missing. */
-const REPLY_TYPES: ReadonlySet<string> = new Set([
-  "unexpected-reply",
-  "unterminated-line",
-]);
+const isLiveness = (finding: Finding): boolean =>
+  traitsOf(finding).category === "liveness";
 
 /** The maximum number of bugs to report as notes. */
 const MAX_NOTES = 3;
@@ -97,7 +85,7 @@ export function withProtocolBugs(
       if (finding.called === "crash" || finding.called === "assertion") {
         return withLastDeliveries(traffic, finding);
       }
-      if (!LIVENESS_TYPES.has(finding.type)) {
+      if (!isLiveness(finding)) {
         return explainByEarlyReply(traffic, explain(finding));
       }
       const bug = leading
@@ -124,9 +112,10 @@ export function withProtocolBugs(
       ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
     ],
     notes: noted.map(summarize),
-    minorNotes: noted.filter(({ draft }) => !mayExplainOthers(draft)).map(
-      summarize,
-    ),
+    minorNotes: noted.filter(({ draft }) => !traitsOf(draft).explainsOthers)
+      .map(
+        summarize,
+      ),
   };
 }
 
@@ -137,11 +126,8 @@ export function withProtocolBugs(
  */
 function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
   if (bug.isNoteworthy) return true;
-  if (["stuck", "late-recovery", "unreadable"].includes(finding.type)) {
-    return false;
-  }
-  return LIVENESS_TYPES.has(finding.type) ||
-    lostValueOf(run, finding) !== undefined ||
+  if (isLiveness(finding)) return traitsOf(finding).isSummary ?? false;
+  return lostValueOf(run, finding) !== undefined ||
     !operationsOf(run, finding).some(({ type }) => type === "ok");
 }
 
@@ -183,7 +169,10 @@ function failuresOf(
   finding: Finding,
   failures: readonly FailedRequest[],
 ): readonly FailedRequest[] {
-  if (finding.type === "unavailable" || REPLY_TYPES.has(finding.type)) {
+  if (
+    finding.type === "unavailable" ||
+    traitsOf(finding).pattern === "ignored-reply"
+  ) {
     return failures;
   }
   if (finding.type === "error") {
@@ -237,7 +226,7 @@ function isRelevant(
     return finding.called !== "crash" && type === "exception" &&
       run.operations.length === 0;
   }
-  if (LIVENESS_TYPES.has(finding.type)) return false;
+  if (isLiveness(finding)) return false;
   const value = lostValueOf(run, finding);
   const hasValue = value !== undefined && (
     bug.failures.some(({ operation }) => operation?.value === value) ||

@@ -8,6 +8,7 @@ import {
   say,
   type Sentence,
   token,
+  traitsOf,
 } from "@glomers/checkers/findings";
 import { lessonFor } from "@glomers/lessons/links";
 import { type RunDocument } from "../../run/document.ts";
@@ -25,7 +26,7 @@ import { type Gap, gapsOf, type Trace, traceOf } from "./trace.ts";
  */
 export function explainLostValue(run: RunDocument, finding: Finding): Finding {
   const value = lostValueOf(run, finding);
-  const isLoss = finding.type === "lost" || finding.type === "missing";
+  const isLoss = traitsOf(finding).pattern === "lost-value";
   if (!isLoss || value === undefined || finding.cause !== undefined) {
     return finding;
   }

@@ -4,37 +4,20 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, traitsOf } from "@glomers/checkers/findings";
 import { type History } from "@glomers/checkers/history";
 import { isTimeout } from "@glomers/checkers/run";
 
 /** The time after which a request counts as unanswered, in ms. */
 const OVERDUE = 500;
 
-/** The findings that a silent node can cause although every reply is right. */
-const FINDINGS_OF_SILENCE: ReadonlySet<string> = new Set([
-  "error", // A request for `init` or for the setup timed out.
-  "late-recovery",
-  "late-reply",
-  "lost",
-  "missing",
-  "never-ok",
-  "nothing-read",
-  "nothing-succeeded",
-  "stuck",
-  "unreadable",
-  "too-few-final-reads",
-  "unavailable",
-  "unseen",
-  "unseen-at-node",
-]);
-
 /** Returns whether a finding may result from missing replies alone. */
 export function mayResultFromSilence(
   { type, operations }: Finding,
   history: History,
 ): boolean {
-  return FINDINGS_OF_SILENCE.has(type) ||
+  const { category, needsFinalReads, followsTimeouts } = traitsOf({ type });
+  return category === "liveness" || needsFinalReads || followsTimeouts ||
     operations.length > 0 &&
       operations.every((index) =>
         history[index].type === "invoke" || isTimeout(history[index])

@@ -3,7 +3,13 @@
  *
  * @module
  */
-import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
+import {
+  type Draft,
+  say,
+  textDraft,
+  token,
+  traitsOf,
+} from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { NodeExited } from "../../base/errors.ts";
 import { type RunError } from "@glomers/common";
@@ -30,19 +36,12 @@ export function fatalProblem(
     .at(-1);
 }
 
-/** The types of finding that assume that a run had time to finish its work. */
-const NEEDS_FINAL_PHASE: ReadonlySet<string> = new Set([
-  "lost",
-  "missing",
-  "nothing-read",
-]);
-
 /**
  * Checks whether a checker's finding applies to an aborted run. Such a run has
  * no final reads, and the values that a node lacks may still be in flight.
  */
-export const survivesAbort = ({ type }: Draft): boolean =>
-  !NEEDS_FINAL_PHASE.has(type);
+export const survivesAbort = (finding: Draft): boolean =>
+  !traitsOf(finding).needsFinalReads;
 
 /** Checks whether the findings of a run begin with an error that ended it. */
 export const wasAborted = (findings: readonly Draft[]): boolean =>

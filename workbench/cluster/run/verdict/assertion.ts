@@ -6,6 +6,7 @@
 import {
   describedDraft,
   type Draft,
+  type FindingType,
   say,
   token,
 } from "@glomers/checkers/findings";
@@ -60,13 +61,14 @@ export function assertionDraft(assertion: AssertionFailed): Draft {
  * `assertion-term-line-12`. Searches and the shrinker compare
  * failures by type, so it omits the values that vary from run to run.
  */
-function typeOf({ message, location }: AssertionFailed): string {
+function typeOf({ message, location }: AssertionFailed): FindingType {
   const words = message.replace(VALUES, " ").toLowerCase().match(WORD) ?? [];
   const constant = words.filter((word) => !/\d/.test(word));
   // Any word may be a random ID. If the line is known, only the first word is
   // kept, which distinguishes assertions that share a helper function.
   const name = [...constant.slice(0, location ? 1 : undefined).join("-")]
     .slice(0, MAX_NAME).join("");
-  return ["assertion", name, location && `line-${location.line}`]
-    .filter(Boolean).join("-");
+  const suffix = [name, location && `line-${location.line}`].filter(Boolean)
+    .join("-");
+  return suffix === "" ? "assertion" : `assertion-${suffix}`;
 }

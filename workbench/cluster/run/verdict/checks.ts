@@ -4,7 +4,12 @@
  *
  * @module
  */
-import { type Draft, findingsOf, reported } from "@glomers/checkers/findings";
+import {
+  type Draft,
+  findingsOf,
+  type FindingType,
+  reported,
+} from "@glomers/checkers/findings";
 import {
   type CheckResult,
   combine,
@@ -70,7 +75,7 @@ export function checkRun(options: RunOptions, facts: RunFacts): Checks {
 /** Fails a run for its nodes' internal state, which Maelstrom cannot see. */
 function resultOfViolation(violation: Draft): CheckResult {
   return withStricterFindings({ valid: true }, "the state of the nodes", {
-    type: violation.type,
+    type: violation.type as FindingType,
     count: 1,
     drafts: [violation],
   });

@@ -10,6 +10,7 @@ import {
   type Description,
   eventFact,
   eventStep,
+  type FindingGroup,
   reported,
   say,
   show,
@@ -120,7 +121,7 @@ export function checkReplies(
     details: { ...result.details, ...found.details },
     ...reported([
       { type, count, drafts: [draft] },
-      ...anomalies,
+      ...anomalies as readonly FindingGroup[],
       // If the checker's verdict is unknown, omit its findings, because they
       // are only a consequence of the malformed replies.
       ...result.valid === false ? result.findings ?? [] : [],

@@ -37,6 +37,7 @@ import { FoundRun, RunVerdict, useRun } from "./found_run.tsx";
 import { ShrinkPanel } from "./shrink_panel.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
 import { useWatched } from "./use_failure_search.ts";
+import { traitsOf } from "@glomers/checkers/findings";
 
 /**
  * The maximum number of runs in a search. Each run is drawn as a square in a
@@ -296,8 +297,8 @@ function Tally(
 ) {
   const { valid, invalid, unknown, count, done, isOver, error } = search;
   const quarter = Math.floor(4 * done / count);
-  const loses = [...search.kinds.keys()].every((kind) =>
-    kind === "lost" || kind === "missing"
+  const loses = [...search.kinds.keys()].every((type) =>
+    traitsOf({ type }).pattern === "lost-value"
   );
   // Announce the progress to screen readers each time another 25% of the runs
   // have finished, instead of after every run.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, traitsOf } from "@glomers/checkers/findings";
 import { JournalView, operationsOf } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
 import { type ErrorReport, type JobResult } from "../protocol.ts";
@@ -16,14 +16,11 @@ export interface LineMarker {
   readonly label: string;
 }
 
-/**
- * The anomalies that consist of the content of replies. For other anomalies,
- * such as a lost value, a reply only reveals a mistake that was made elsewhere.
- */
-const REPLY_LABELS: ReadonlyMap<string, string> = new Map([
-  ["wrong", "wrong reply"],
-  ["duplicated", "duplicate"],
-]);
+/** Returns the label for the line that sent a finding's replies, if it is to blame. */
+function replyLabel(finding: Finding): string | undefined {
+  const { isInReply, pattern } = traitsOf(finding);
+  return isInReply && (pattern === "collision" ? "duplicate" : "wrong reply");
+}
 
 /**
  * Returns the marker for a run's first finding, or undefined if the evidence
@@ -45,7 +42,7 @@ export function markerOf(
   const dropped = droppedIn(finding);
   return errorMarker(finding.location, main) ??
     mark(dropped, `${dropped.length} dropped`) ??
-    mark(repliesIn(document, finding), REPLY_LABELS.get(finding.type)) ??
+    mark(repliesIn(document, finding), replyLabel(finding)) ??
     errorMarker(thrown, main);
 }
 

@@ -3,17 +3,11 @@
  *
  * @module
  */
-import { anomalyName, formatAnomalyName } from "./anomaly_names.ts";
+import { anomalyName, formatAnomalyName, traitsOf } from "./finding_kinds.ts";
 import { type Finding } from "./finding.ts";
 
-/** The types that can make a verdict unknown, but never invalid. */
-const INCONCLUSIVE: ReadonlySet<string> = new Set([
-  "cycle-search-timeout",
-  "empty-transaction-graph",
-  "time-limit",
-  "too-few-final-reads",
-  "undecided",
-]);
+const isInconclusive = (kind: Pick<Finding, "type">): boolean =>
+  traitsOf(kind).category === "inconclusive";
 
 /**
  * Names each kind once, in the order of the findings, with inconclusive kinds
@@ -32,7 +26,7 @@ export function nameKinds(
     .filter((type) => !described.some((kind) => kind.type === type))
     .map((type) => ({ type, called: "" }));
   const kinds = [...described, ...others].sort((a, b) =>
-    Number(INCONCLUSIVE.has(a.type)) - Number(INCONCLUSIVE.has(b.type))
+    Number(isInconclusive(a)) - Number(isInconclusive(b))
   );
   const byName = Map.groupBy(
     kinds,
