@@ -14,6 +14,7 @@ export {
 } from "../run/failures.ts";
 export {
   countFaults,
+  describeFaults,
   describeMissingFaults,
   effectiveFaults,
   exitReasonOf,
@@ -39,3 +40,15 @@ export {
 export { checkRecovery, isServed } from "../run/recovery.ts";
 export { checkStats } from "../run/stats.ts";
 export { answersRead, refusalLimit } from "../run/unreadable.ts";
+export {
+  DISTURBANCE,
+  type Effect,
+  FAULT_KINDS,
+  type FaultKind,
+  kindBegunBy,
+  kindEndedBy,
+  kindOfNemesis,
+  kindOfStep,
+  mayHaveEffect,
+  SCRIPTED_KINDS,
+} from "../run/fault_kinds.ts";

@@ -9,28 +9,28 @@ import { list, plain, say } from "../findings/sentence.ts";
 import { eventStep } from "../findings/steps.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 import { type CheckResult, withStricterFindings } from "../result.ts";
-import { type FaultPeriod, faultPeriods } from "./faults.ts";
+import { type FaultPeriod, faultPeriods, unheardBy } from "./faults.ts";
 import { isServed } from "./recovery.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
+import { DISTURBANCE } from "./fault_kinds.ts";
 
 const NS_PER_SECOND = 1e9;
 
 /** The number of unserved requests that counts as evidence of an outage. */
 const MIN_REQUESTS = 3;
 
-/** For each node, the nodes whose messages a partition drops. */
-type Grudge = Readonly<Record<string, readonly string[] | undefined>>;
-
 /**
  * Returns a majority whose members can all reach each other and no other node,
  * or undefined if the partition leaves no such group.
  */
 function majorityOf(
-  grudge: Grudge,
+  partition: readonly FaultPeriod[],
   nodes: readonly string[],
 ): string[] | undefined {
   const reachableFrom = (node: string) =>
-    nodes.filter((other) => !grudge[node]?.includes(other));
+    nodes.filter((other) =>
+      !partition.some((part) => unheardBy(node, part).includes(other))
+    );
   return nodes.map(reachableFrom).find((group) =>
     2 * group.length > nodes.length &&
     group.every((member) => reachableFrom(member).join() === group.join())
@@ -42,12 +42,6 @@ const endOf = ({ end }: FaultPeriod): number => end?.time ?? Infinity;
 const overlap = (a: FaultPeriod, b: FaultPeriod): boolean =>
   a.begin.time < endOf(b) && b.begin.time < endOf(a);
 
-/** The links that a partition blocks, and the time at which it ends. */
-interface Partition {
-  readonly grudge: Grudge;
-  readonly end: number;
-}
-
 /**
  * Returns the partition that a fault starts, unless another kind of fault
  * overlaps it and may legitimately stop the majority. A fault script cuts one
@@ -56,27 +50,29 @@ interface Partition {
 function partitionOf(
   period: FaultPeriod,
   periods: readonly FaultPeriod[],
-): Partition | undefined {
-  if (period.f !== "start-partition" && period.f !== "cut") return undefined;
+): FaultPeriod[] | undefined {
+  const { kind, begin } = period;
+  if (kind?.effect !== "blocks-links" || kind.isOneWay) return undefined;
   const others = periods.filter((other) =>
     other !== period && overlap(other, period)
   );
-  if (period.f === "start-partition") {
-    if (others.length > 0) return undefined;
-    return { grudge: period.begin.value as Grudge, end: endOf(period) };
-  }
-  const isLastCut = others.every(({ f, begin }) =>
-    f === "cut" && begin.index < period.begin.index
+  const isLastCut = others.every((other) =>
+    begin.byHand === true && other.kind === kind &&
+    other.begin.index < begin.index
   );
-  if (!isLastCut) return undefined;
-  const cuts = [...others, period];
-  const grudge: Record<string, string[]> = {};
-  for (const { begin } of cuts) {
-    const [a, b] = begin.value as [string, string];
-    (grudge[a] ??= []).push(b);
-    (grudge[b] ??= []).push(a);
-  }
-  return { grudge, end: Math.min(...cuts.map(endOf)) };
+  return isLastCut ? [...others, period] : undefined;
+}
+
+/** Replaces each custom fault with its effects, if those describe it fully. */
+function effectPeriods(history: History): FaultPeriod[] {
+  const effects = Map.groupBy(
+    history.filter(({ isEffect }) => isEffect),
+    ({ fault }) => fault,
+  );
+  return faultPeriods(history).filter(({ kind, begin }) =>
+    kind !== undefined ||
+    (effects.get(begin.fault)?.some(({ f }) => f === DISTURBANCE) ?? true)
+  );
 }
 
 /** A partition during which the majority served no request after the limit. */
@@ -91,19 +87,20 @@ function findOutages(
   nodes: readonly string[],
   within: number,
 ): Outage[] {
-  const periods = faultPeriods(history);
+  const periods = effectPeriods(history);
   const operations = pairs(history);
   return periods.flatMap((period) => {
     const { begin } = period;
     const partition = partitionOf(period, periods);
     if (partition === undefined) return [];
-    const majority = majorityOf(partition.grudge, nodes);
+    const majority = majorityOf(partition, nodes);
     if (majority === undefined) return [];
+    const end = Math.min(...partition.map(endOf));
     const requests = operations.flatMap(({ invoke, complete }) => {
       const isRelevant = complete !== undefined &&
         majority.some((node) => node === invoke.node) &&
         invoke.time >= begin.time + within * NS_PER_SECOND &&
-        complete.time < partition.end;
+        complete.time < end;
       return isRelevant ? [{ invoke, complete }] : [];
     });
     const isOutage = requests.length >= MIN_REQUESTS &&

@@ -1,5 +1,11 @@
 import { type History, isClient, NEMESIS, type Op } from "../history.ts";
 import { seconds } from "../findings/words.ts";
+import {
+  DISTURBANCE,
+  type FaultKind,
+  kindBegunBy,
+  kindEndedBy,
+} from "./fault_kinds.ts";
 
 /** The period during which a fault was active. */
 export interface FaultPeriod {
@@ -8,6 +14,8 @@ export interface FaultPeriod {
    * the name of a custom fault.
    */
   readonly f: string;
+  /** The description of the fault, unless it is a custom one. */
+  readonly kind?: FaultKind;
   /**
    * The event that started the fault. It has `byHand` set if it came from a
    * fault script.
@@ -50,28 +58,6 @@ function subjectOf({ f, value }: Op): string | undefined {
     : undefined;
 }
 
-/**
- * The event that ends each built-in fault. The start and end events of a custom
- * fault are paired by their `fault` number instead.
- */
-const ends = new Map([
-  ["kill", "start"],
-  ["pause", "resume"],
-  ["start-partition", "stop-partition"],
-  ["start-one-way", "stop-one-way"],
-]);
-
-/**
- * The event that ends each manual fault, which is a fault that the user
- * injected, for example with a fault script. Manual faults that are not listed
- * here are instantaneous.
- */
-const manualEnds = new Map([
-  ["kill", "start"],
-  ["pause", "resume"],
-  ["cut", "heal"],
-]);
-
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 const namesIn = (value: unknown): string[] =>
@@ -113,8 +99,8 @@ export function faultPeriods(history: History): FaultPeriod[] {
   const addManualEvent = (op: Op) => {
     const { f, value } = op;
     const names = namesIn(value);
-    const end = manualEnds.get(f);
-    const isEnd = manualEnds.values().some((name) => name === f);
+    const end = kindBegunBy(op)?.end;
+    const isEnd = kindEndedBy(op) !== undefined;
     // Killing a node also ends its pause.
     const over = f === "kill" ? "resume" : isEnd ? f : undefined;
     if (over !== undefined) {
@@ -147,7 +133,7 @@ export function faultPeriods(history: History): FaultPeriod[] {
   for (const op of history) {
     if (op.process !== NEMESIS) continue;
     const { f, fault } = op;
-    if (plans.has(f)) continue;
+    if (plans.has(f) || op.isEffect && f === DISTURBANCE) continue;
     const subject = subjectOf(op);
     if (subject !== undefined) {
       addMembershipEvent(op, subject);
@@ -162,10 +148,11 @@ export function faultPeriods(history: History): FaultPeriod[] {
         close(manualKey("resume", [node]), op);
       }
     }
-    const isBuiltInEnd = ends.values().some((end) => end === f);
-    const key = ends.get(f) ?? (isBuiltInEnd ? f : fault);
+    const end = kindBegunBy(op)?.end;
+    const isBuiltInEnd = kindEndedBy(op) !== undefined;
+    const key = end ?? (isBuiltInEnd ? f : fault);
     const open = active.get(key) ?? [];
-    const begins = ends.has(f) ||
+    const begins = end !== undefined ||
       !isBuiltInEnd && fault !== undefined && open.length === 0;
     if (begins) {
       const period = { f, begin: op };
@@ -175,11 +162,11 @@ export function faultPeriods(history: History): FaultPeriod[] {
       close(key, op);
     }
   }
-  return periods.filter(({ only }) => only?.length !== 0);
+  return periods.filter(({ only }) => only?.length !== 0).map((period) => ({
+    ...period,
+    kind: kindBegunBy(period.begin),
+  }));
 }
-
-/** The kind of fault for a node that exited without being killed. */
-const STOP = "kill by itself";
 
 /**
  * Returns the reason why a node exited by itself, if the event records such an
@@ -188,24 +175,10 @@ const STOP = "kill by itself";
 export const exitReasonOf = ({ f, why }: Op): string | undefined =>
   f === "kill" && typeof why === "string" ? why : undefined;
 
-/** The singular and plural names of the built-in faults. */
-const nouns = new Map([
-  ["kill", ["kill", "kills"]],
-  [STOP, ["node that stopped by itself", "nodes that stopped by themselves"]],
-  ["pause", ["pause", "pauses"]],
-  ["start-partition", ["partition", "partitions"]],
-  ["start-one-way", ["one-way partition", "one-way partitions"]],
-  [REMOVAL, ["removed member", "removed members"]],
-  ["cut", ["cut link", "cut links"]],
-  ["drop", ["lost message", "lost messages"]],
-  ["delay", ["delayed message", "delayed messages"]],
-  ["duplicate", ["duplicated message", "duplicated messages"]],
-  ["skew", ["clock change", "clock changes"]],
-]);
-
 /** Checks whether a built-in fault lists no node or blocks no link. */
 export function isEmptyFault({ f, value }: Pick<Op, "f" | "value">): boolean {
-  return ends.has(f) && typeof value === "object" && value !== null &&
+  return kindBegunBy({ f })?.end !== undefined && typeof value === "object" &&
+    value !== null &&
     Object.values(value).flat().length === 0;
 }
 
@@ -229,7 +202,7 @@ export function effectiveFaults(history: History): Op[] {
     }
     if (f === "kill" || f === REMOVAL) active.push(period);
   }
-  return [...begins];
+  return [...begins].filter(({ isEffect }) => !isEffect);
 }
 
 /**
@@ -240,28 +213,28 @@ export function effectiveFaults(history: History): Op[] {
 export function countFaults(history: History): string[] {
   const groups = Map.groupBy(
     effectiveFaults(history),
-    (begin) => `${begin.byHand === true} ${kindOfFault(begin)}`,
+    (begin) => nounOf(begin, 1),
   );
-  return [...groups.values()].map((group) => {
-    const f = kindOfFault(group[0]);
-    const isManual = group[0].byHand === true;
-    // A custom nemesis may use the name of a manual fault, such as `cut`.
-    const isKnown = isManual || ends.has(f) || f === REMOVAL || f === STOP;
-    const [one, many] = isKnown ? nouns.get(f) ?? [] : [];
-    const noun = (group.length === 1 ? one : many) ?? `x ${f}`;
-    return `${group.length} ${noun}${isManual ? " (manual)" : ""}`;
-  });
+  return [...groups.values()].map((group) =>
+    `${group.length} ${nounOf(group[0], group.length)}`
+  );
 }
 
-function kindOfFault(begin: Op): string {
-  return begin.byHand !== true && exitReasonOf(begin) !== undefined
-    ? STOP
-    : begin.f;
+function nounOf(begin: Op, count: number): string {
+  const isManual = begin.byHand === true;
+  if (!isManual && exitReasonOf(begin) !== undefined) {
+    return count === 1
+      ? "node that stopped by itself"
+      : "nodes that stopped by themselves";
+  }
+  const kind = kindBegunBy(begin);
+  const noun = kind ? kind.noun + (count === 1 ? "" : "s") : `x ${begin.f}`;
+  return isManual ? `${noun} (manual)` : noun;
 }
 
 /** Checks whether a fault killed or paused the node. */
-export function isDown(node: string, { f, begin, only }: FaultPeriod) {
-  return (f === "kill" || f === "pause") &&
+export function isDown(node: string, { kind, begin, only }: FaultPeriod) {
+  return (kind?.effect === "stops-nodes" || kind?.effect === "pauses-nodes") &&
     (only ?? namesIn(begin.value)).includes(node);
 }
 
@@ -271,7 +244,9 @@ export function isDown(node: string, { f, begin, only }: FaultPeriod) {
  */
 export function disruptsClient(op: Op, node?: string): boolean {
   const { names } = instantFaultOf(op) ?? {};
-  return (op.f === "drop" || op.f === "delay") && names !== undefined &&
+  const effect = kindBegunBy(op)?.effect;
+  return (effect === "drops-messages" || effect === "delays-messages") &&
+    names !== undefined &&
     (node === undefined || names.includes(node)) && names.some(isClient);
 }
 
@@ -280,21 +255,20 @@ export function disruptsClient(op: Op, node?: string): boolean {
  */
 export function unheardBy(
   node: string,
-  { f, begin: { value, byHand } }: FaultPeriod,
+  { kind, begin: { value, byHand } }: FaultPeriod,
 ): string[] {
-  if (f === "cut" && byHand === true && Array.isArray(value)) {
+  if (kind?.effect !== "blocks-links") return [];
+  if (byHand === true && Array.isArray(value)) {
     return value.includes(node)
       ? value.map(String).filter((peer) => peer !== node)
       : [];
   }
-  return f === "start-partition" || f === "start-one-way"
-    ? namesIn(new Map(Object.entries(value ?? {})).get(node))
-    : [];
+  return namesIn(new Map(Object.entries(value ?? {})).get(node));
 }
 
 /** Returns the nodes that `node` could not reach during a one-way partition. */
 const unreachableFrom = (node: string, period: FaultPeriod) =>
-  period.f === "start-one-way"
+  period.kind?.isOneWay
     ? victimsOf(period).filter((peer) => unheardBy(peer, period).includes(node))
     : [];
 
@@ -370,7 +344,8 @@ export function meanwhile(
   return description === "" ? "" : `Meanwhile ${description}.`;
 }
 
-function describeFaults(
+/** Describes what faults did to some nodes, in clauses that semicolons separate. */
+export function describeFaults(
   periods: readonly FaultPeriod[],
   ids: readonly string[],
 ): string {
@@ -391,7 +366,7 @@ function describeFaults(
         .map((name) => `${name} was ${what} ${when}`);
     }
     const manual = begin.byHand === true ? " (manual)" : "";
-    if (!ends.has(f) && manual === "") {
+    if (period.kind === undefined && manual === "") {
       const names = victimsOf(period);
       // A fault that names no nodes affects the whole cluster.
       if (names.length === 0) return [`the fault ${f} was active ${when}`];

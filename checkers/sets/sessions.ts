@@ -20,6 +20,7 @@ import { capital, isInteger, parseJson, stringifyJson } from "@glomers/common";
 import { displayValue, eventName } from "../findings/words.ts";
 import { say, token } from "../findings/sentence.ts";
 import { absenceStep, presenceStep } from "./set_findings.ts";
+import { kindBegunBy } from "../run/fault_kinds.ts";
 
 /** A read that violates a session guarantee. */
 interface Violation {
@@ -62,9 +63,13 @@ function eachInSession<S>(
         () => ({ node: op.node, state: begin() }),
       );
       visit(op, state);
-    } else if (op.f === "delay" && disruptsClient(op)) {
+    } else if (
+      kindBegunBy(op)?.effect === "delays-messages" && disruptsClient(op)
+    ) {
       for (const node of victimsOf({ begin: op })) delays.set(node, op.index);
-    } else if (op.f === "kill" && Array.isArray(op.value)) {
+    } else if (
+      kindBegunBy(op)?.effect === "stops-nodes" && Array.isArray(op.value)
+    ) {
       for (const node of op.value) kills.set(node, op.index);
       for (const [process, { node }] of sessions) {
         const isVictim = node === undefined || op.value.includes(node);

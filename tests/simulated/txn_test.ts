@@ -63,7 +63,7 @@ Deno.test("txn: nodes converge soon after the last fault of any kind", async () 
     const nobody = () => {};
     const cycles = faultCycles(
       ["partition", "kill", "pause"],
-      victim,
+      () => victim,
       random,
     );
     for (let i = 0; i < 300; i++) {

@@ -38,6 +38,7 @@ export type RunEvent =
     | { readonly kind: "send" | "recv"; readonly message: number }
     | { readonly kind: "drop"; readonly message: number; readonly why: Loss }
     | { readonly kind: "log"; readonly node: string; readonly text: string }
+    | { readonly kind: "disk-full"; readonly node: string }
     | { readonly kind: "state"; readonly step: StateStep }
     | { readonly kind: "activation"; readonly activation: Activation }
   );
@@ -100,6 +101,7 @@ export class EventRecorder {
         node,
         text: `${text}`.slice(0, MAX_TEXT),
       }),
+    onDiskFull: (node, time) => this.#add({ kind: "disk-full", time, node }),
     onStateStep: (step) => this.#add({ kind: "state", time: step.time, step }),
     onActivation: (activation) => this.#activate(activation),
     onStaleRead: (request, age) => {

@@ -36,7 +36,11 @@ import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
 import { describeMissingFaults } from "@glomers/checkers/run";
 import { type FaultScript } from "@glomers/cluster/faults";
-import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
+import {
+  type RunOptions,
+  standingFaultsOf,
+  withStoredNames,
+} from "@glomers/cluster/options";
 import { excusedLossesIn, figuresOf } from "./figures.ts";
 import { isLongAndValid } from "./long_runs.ts";
 
@@ -181,6 +185,11 @@ function networkEvent(event: JournalEvent): NetworkEvent {
  * like command-line flags.
  */
 export function settingsOf(options: RunOptions): Setting[] {
+  const faults = new Map(
+    standingFaultsOf(options).map((
+      { key, storedName, fault },
+    ) => [storedName, { fault: fault.describe(options[key]) }]),
+  );
   return Object.entries(withStoredNames(options)).flatMap(([name, value]) =>
     value === undefined || value === false ||
       (Array.isArray(value) && value.length === 0)
@@ -192,6 +201,7 @@ export function settingsOf(options: RunOptions): Setting[] {
           : name === "scriptOfFaults"
           ? describeScript(value as FaultScript)
           : JSON.stringify(value),
+        ...faults.get(name),
       }]
   );
 }

@@ -16,6 +16,7 @@ import { isEmptyValue } from "../nothing_stored.ts";
 import { elleFields } from "../result.ts";
 import { displayAgainst } from "../../findings/differences.ts";
 import { type FindingType } from "../../findings/finding_kinds.ts";
+import { kindBegunBy } from "../../run/fault_kinds.ts";
 
 /** The maximum number of keys that an explanation lists. */
 const MAX_LISTED_KEYS = 3;
@@ -312,7 +313,7 @@ function findForgotten(
   emptyRead: (key: string) => FinalValue | undefined,
 ): Forgotten[] {
   const isKill = ({ process, f, value }: Op) =>
-    process === NEMESIS && f === "kill" &&
+    process === NEMESIS && kindBegunBy({ f })?.effect === "stops-nodes" &&
     Array.isArray(value) && value.length > 0;
   if (history.some(isKill)) return [];
   const found = new Map<string, Forgotten>();

@@ -35,6 +35,8 @@ export interface TimelineEntry {
   readonly message?: number;
   /** The number of the fault that the entry begins, from 1. */
   readonly fault?: number;
+  /** Whether `--nemesis` injected the fault, rather than a step of the script. */
+  readonly isFromNemesis?: boolean;
   /** The events that the description of a fault rests on. */
   readonly evidence?: CitedEvents;
   /** The changes of variables and the log lines that followed. */
@@ -85,7 +87,7 @@ export interface Explanation {
   readonly faults: readonly TimelineEntry[];
   /** Whether shrinking showed that the failure needs each of the faults. */
   readonly isMinimal: boolean;
-  /** The sources of randomness that could not be turned into steps. */
+  /** The standing faults and sources of randomness that could not be turned into steps. */
   readonly randomChoices: readonly string[];
   /** Two messages that a node received at once, under `--receive-interval`. */
   readonly overlap?: TimelineEntry;

@@ -18,10 +18,13 @@ import {
   type Setting,
 } from "./document.ts";
 import {
+  type Effect,
   exitReasonOf,
+  type FaultPeriod,
   faultPeriods,
   instantFaultOf,
   type LoggedProblem,
+  unheardBy,
   victimsOf,
 } from "@glomers/checkers/run";
 import {
@@ -389,14 +392,12 @@ function matchIds(
   return found;
 }
 
-const kinds: ReadonlyMap<string, Fault["kind"]> = new Map([
-  ["start-partition", "partition"],
-  ["start-one-way", "partition"],
-  ["kill", "kill"],
-  ["pause", "pause"],
+/** The effects that have a picture of their own. */
+const PICTURES: ReadonlyMap<Effect | undefined, Fault["kind"]> = new Map([
+  ["blocks-links", "partition"],
+  ["stops-nodes", "kill"],
+  ["pauses-nodes", "pause"],
 ]);
-
-const manualKinds: typeof kinds = new Map([...kinds, ["cut", "partition"]]);
 
 /**
  * Matches a client among a fault's victims. These need not be network addresses,
@@ -408,14 +409,10 @@ const faultsOf = (history: History): Fault[] =>
   faultPeriods(history).map((period) => {
     const { f, begin, end } = period;
     const byHand = begin.byHand === true;
-    const kind = (byHand ? manualKinds : kinds).get(f) ?? "other";
+    const kind = PICTURES.get(period.kind?.effect) ?? "other";
     const victims = victimsOf(period);
     const why = exitReasonOf(begin);
-    const unheard = kind !== "partition"
-      ? undefined
-      : byHand
-      ? mutualPartition(victims)
-      : grudgeOf(begin.value);
+    const unheard = kind === "partition" ? blockedSendersOf(period) : undefined;
     const nodes = unheard
       ? Object.keys(unheard)
       : victims.filter((name) => !CLIENT_VICTIM.test(name));
@@ -435,26 +432,17 @@ const faultsOf = (history: History): Fault[] =>
         (unheard === undefined
           ? nodes.join(", ") + (period.isUnsure ? " (uncertain)" : "") +
             (why === undefined ? "" : `: ${why}`)
-          : f === "start-one-way"
+          : period.kind?.isOneWay
           ? describeOneWayPartition(unheard)
           : describePartition(unheard)),
     };
   });
 
-/** Returns a symmetric partition between two nodes. */
-const mutualPartition = ([a, b]: readonly string[]): BlockedSenders => ({
-  [a]: [b],
-  [b]: [a],
-});
-
-function grudgeOf(value: unknown): Record<string, string[]> {
-  if (typeof value !== "object" || value === null) return {};
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([id, cut]) =>
-      Array.isArray(cut) && cut.length > 0 ? [[id, cut.map(String)]] : []
-    ),
+const blockedSendersOf = (partition: FaultPeriod): BlockedSenders =>
+  Object.fromEntries(
+    victimsOf(partition).map((node) => [node, unheardBy(node, partition)])
+      .filter(([, senders]) => senders.length > 0),
   );
-}
 
 /**
  * Describes a partition by listing its sides (`n1 | n0, n2`). If the groups

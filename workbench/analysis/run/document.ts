@@ -96,6 +96,8 @@ export interface Variables {
 export interface Setting {
   readonly name: string;
   readonly value: string;
+  /** The fault that the setting imposes on the whole run, such as `2% message loss`. */
+  readonly fault?: string;
 }
 
 /** The stable identifier of a measurement (a `Figure`). */

@@ -71,10 +71,9 @@ export class RunProgress {
  * because they would not fit in the status line.
  */
 function describeFault(period: FaultPeriod): string {
-  return period.f === "start-partition"
-    ? "partition"
-    : period.f === "start-one-way"
-    ? "one-way"
+  const { effect, nemesis } = period.kind ?? {};
+  return effect === "blocks-links" && nemesis
+    ? nemesis.name
     : [period.f, ...victimsOf(period)].join(" ");
 }
 

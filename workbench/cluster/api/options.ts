@@ -62,3 +62,10 @@ export {
   type SimulatedRun,
 } from "../options/run_options.ts";
 export { isModulePath, objectsWith } from "../base/user_file.ts";
+export {
+  CALM_VALUES,
+  describeStandingFaults,
+  FAULT_ROWS,
+  type FaultRow,
+  standingFaultsOf,
+} from "../options/standing_faults.ts";

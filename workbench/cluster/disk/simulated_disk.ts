@@ -29,6 +29,8 @@ export interface DiskOptions extends FileSystemOptions {
   readonly wipe: boolean;
   /** Called when a sync or a delayed file call begins, with its duration in ms. */
   readonly onSync?: (ms: number) => void;
+  /** Called when a write does not fit on the disk. */
+  readonly onFull?: () => void;
 }
 
 /** The timer that a disk uses to simulate latency. */
@@ -134,6 +136,7 @@ export class SimulatedDisk implements FaultyDisk {
 
   #failAsFull(file: string, action: string): never {
     this.fault = "full";
+    this.options.onFull?.();
     throw new DiskError(
       `${file} can't be ${action}: no space is left on the disk`,
     );

@@ -70,7 +70,10 @@ export class SimulatedFolders implements FaultyDisk {
     const { diskSize } = this.options;
     if (diskSize === Infinity) return bytes;
     const free = Math.max(0, diskSize - sizeOf(filesIn(this.root)));
-    if (free < bytes) this.fault = "full";
+    if (free < bytes) {
+      this.fault = "full";
+      this.options.onFull?.();
+    }
     return Math.min(bytes, free);
   }
 

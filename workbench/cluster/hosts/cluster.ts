@@ -6,8 +6,6 @@
  */
 import { type Body, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
-import { type FailureLimit } from "../nemeses/failure_limit.ts";
-import { type NodeStep } from "../nemeses/fault_script.ts";
 import { type KillKind } from "../disk/kill_kind.ts";
 import {
   type Disturbance,
@@ -17,7 +15,6 @@ import {
 } from "../network/network.ts";
 import { type NodeHost } from "./node_host.ts";
 import { RunError } from "@glomers/common";
-import { type Victim } from "../nemeses/nemesis.ts";
 import {
   type MalformedReply,
   RpcClient,
@@ -30,7 +27,15 @@ import { type Service } from "../network/services.ts";
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;
 
-export class Cluster implements Victim {
+type NodeAction = "kill" | "start" | "pause" | "resume";
+
+/** A bound on the number of nodes that are down at a time. */
+interface KillLimit {
+  onFailure(node: string): void;
+  killable(ids: readonly string[]): readonly string[];
+}
+
+export class Cluster {
   readonly #down = new Set<string>();
   readonly #external = new Set<string>();
   readonly #paused = new Set<string>();
@@ -57,7 +62,7 @@ export class Cluster implements Victim {
     private readonly fail: (error: unknown) => void,
     private readonly unexpected?: UnexpectedReplies,
     readonly nextKillKind: () => KillKind = () => "power-failure",
-    private readonly limit?: FailureLimit,
+    private readonly limit?: KillLimit,
   ) {
     for (const [id, host] of hosts) {
       network.connectNode(id, (packet) => {
@@ -270,7 +275,7 @@ export class Cluster implements Victim {
    * node's state that prevented the step
    */
   handle(
-    action: NodeStep["do"],
+    action: NodeAction,
     id: string,
     killKind: KillKind = "power-failure",
   ): string | undefined {

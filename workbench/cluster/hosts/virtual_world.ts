@@ -10,7 +10,6 @@ import { type ClockOptions } from "../clock/skewed_clock.ts";
 import { environmentRandom } from "../clock/timed_random.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { type Observer } from "../state/invariants/invariants.ts";
-import { jumpsOf } from "../nemeses/fault_script.ts";
 import { type LogBudget } from "./output/log_limit.ts";
 import { boundOf, type RunOptions } from "../options/run_options.ts";
 import { type NodeEvents } from "./node_host.ts";
@@ -29,6 +28,8 @@ export interface VirtualWorld {
   readonly log?: (id: string, text: string, time: number) => void;
   /** Called when a disk sync begins, with its duration in ms. */
   readonly onSync?: (id: string, ms: number) => void;
+  /** Called when a write does not fit on a disk. */
+  readonly onDiskFull?: (id: string, time: number) => void;
 }
 
 /** The settings that the simulator provides for each node. */
@@ -39,11 +40,13 @@ export interface HostOptions extends ClockOptions {
   readonly logBudget: LogBudget;
   /** Called when a disk sync begins, with its duration in ms. */
   readonly onSync?: (ms: number) => void;
+  readonly onFull?: DiskOptions["onFull"];
 }
 
 /** Returns the settings of one node, and the events that its host reports. */
 export function connectNode(
-  { run, scheduler, logBudget, mapPaths, log, onSync }: VirtualWorld,
+  { run, scheduler, logBudget, mapPaths, log, onSync, onDiskFull }:
+    VirtualWorld,
   id: string,
   runEvents: NodeEvents,
 ): { options: HostOptions; events: NodeEvents } {
@@ -51,7 +54,8 @@ export function connectNode(
   const options: HostOptions = {
     random: environmentRandom(run, () => scheduler.now()).fork(id),
     clockSkewMs: run.clockSkewMs,
-    jumps: jumpsOf(run.faultScript?.steps ?? [], id),
+    jumps: (run.faultScript?.steps ?? []).filter((step) => step.do === "skew")
+      .filter(({ node }) => node === id).toSorted((a, b) => a.at - b.at),
     log: (text) => {
       log?.(id, text, scheduler.now());
       // An untyped program may log any value.
@@ -60,6 +64,7 @@ export function connectNode(
     },
     logBudget,
     onSync: onSync && ((ms) => onSync(id, ms)),
+    onFull: () => onDiskFull?.(id, scheduler.now()),
   };
   return { options, events: { ...runEvents, logged } };
 }
@@ -67,12 +72,13 @@ export function connectNode(
 /** Returns the properties of a node's simulated disk. */
 export const diskOf = (
   run: RunOptions,
-  { onSync }: HostOptions,
+  { onSync, onFull }: HostOptions,
 ): DiskOptions => ({
   ...run,
   diskLatency: run.diskLatencyMs,
   diskSize: boundOf(run.diskSize),
   onSync,
+  onFull,
 });
 
 const MAX_IDLE = 1000;

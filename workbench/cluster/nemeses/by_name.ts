@@ -57,7 +57,7 @@ export const inCycleOrder = (kinds: readonly string[]): string[] => [
  */
 export function faultCycles(
   kinds: readonly string[],
-  victim: Victim,
+  victimOf: (kind: string) => Victim,
   random: Random,
   fail?: (error: RunError) => void,
   schedule?: NemesisSchedule,
@@ -74,7 +74,7 @@ export function faultCycles(
       const nemesis = kind === "membership" && schedule === "guaranteed"
         ? persistentMembership
         : nemeses.get(kind);
-      cycle = nemesis(victim, random);
+      cycle = nemesis(victimOf(kind), random);
     } catch (error) {
       return refuse(`throws ${error}`);
     }

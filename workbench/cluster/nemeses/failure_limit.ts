@@ -69,8 +69,8 @@ export class FailureLimit {
   #showRecovery(times: readonly number[]): boolean {
     if (times.length === 0) return false;
     if (this.options.recoversWithinSeconds === undefined) return true;
-    const faults = faultPeriods(this.history).filter(({ f }) =>
-      f !== "duplicate"
+    const faults = faultPeriods(this.history).filter(({ kind, begin }) =>
+      kind?.effect !== "duplicates-messages" && !begin.isEffect
     );
     let since = times[0];
     return times.some((time) => {

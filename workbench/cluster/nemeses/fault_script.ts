@@ -22,7 +22,7 @@ interface Step {
 }
 
 /** A step that acts on a node. */
-export interface NodeStep extends Step {
+interface NodeStep extends Step {
   readonly do: "kill" | "start" | "pause" | "resume";
   readonly node: string;
   /**
@@ -86,7 +86,7 @@ export type MessageStep =
   );
 
 /** A step that makes a node's clock jump. */
-export interface SkewStep extends Step {
+interface SkewStep extends Step {
   readonly do: "skew";
   readonly node: string;
   /** The size of the jump in ms. A negative value sets the clock back. */
@@ -344,12 +344,3 @@ export function describeStep(step: FaultStep): string {
   const by = step.do === "skew" ? ` by ${step.by} ms` : "";
   return `${step.do} ${step.node}${by}`;
 }
-
-/** Returns the jumps of a node's clock in chronological order. */
-export const jumpsOf = (
-  steps: readonly FaultStep[],
-  node: string,
-): SkewStep[] =>
-  steps.filter((step): step is SkewStep =>
-    step.do === "skew" && step.node === node
-  ).toSorted((a, b) => a.at - b.at);

@@ -1,6 +1,7 @@
 import { type Random } from "@glomers/common/random";
 import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
+import { blockedLinks } from "./recorded_victim.ts";
 
 /**
  * Blocks links in one direction only, so that a node can send to a peer but
@@ -14,9 +15,7 @@ export const oneWay: Nemesis = (victim, random) => ({
     const grudge = grudgeOf(shapes[shape](ids, random));
     return {
       f: "start-one-way",
-      value: Object.fromEntries(
-        [...grudge].map(([id, blocked]) => [id, [...blocked]]),
-      ),
+      value: blockedLinks(grudge),
       apply: () => victim.partition(grudge, "one-way"),
     };
   },

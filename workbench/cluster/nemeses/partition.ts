@@ -1,6 +1,7 @@
 import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 import { majority, minorityThird } from "./kill_and_pause.ts";
+import { blockedLinks } from "./recorded_victim.ts";
 
 /**
  * Partitions the network, using a randomly chosen one of the four partition
@@ -12,9 +13,7 @@ export const partition: Nemesis = (victim, random) => ({
     const grudge = shapes[shape](random.shuffle(victim.nodeIds));
     return {
       f: "start-partition",
-      value: Object.fromEntries(
-        [...grudge].map(([id, cut]) => [id, [...cut]]),
-      ),
+      value: blockedLinks(grudge),
       apply: () => victim.partition(grudge),
     };
   },

@@ -43,8 +43,28 @@ export type Requirement =
   | "files"
   | "latency"
   | "nemesis"
-  | "faults"
-  | "kills";
+  | "outages"
+  | "partitions"
+  | "kills"
+  | "python";
+
+/**
+ * A fault that an option imposes on a whole run. The default of the flag is its
+ * calm value. If the option is a claim, `fuzz` draws values up to the given one,
+ * and shrinking tries the calm value.
+ */
+export interface StandingFault<T = unknown> {
+  /** Returns a noun phrase that follows "The run has". */
+  describe(value: T): string;
+  readonly target: "network" | "clocks" | "disks";
+  /** The action of the steps that replace the fault when a run is shrunk, if any can. */
+  readonly step?: "drop" | "delay" | "duplicate";
+  /**
+   * Whether a node must meet its deadlines despite the fault. Otherwise, the runs
+   * in which `fuzz` checks liveness omit the fault, because it never ends.
+   */
+  readonly permitsLiveness?: true;
+}
 
 /** A heading of `--help`. */
 export type OptionGroup =
@@ -74,7 +94,13 @@ export interface Option<
   readonly isFromMaelstrom?: true;
   /** Whether real processes cannot honor the option, so that `test` lacks it. */
   readonly needsVirtualTime?: true;
+  /** The conditions without which the option gets a note that it has no effect. */
   readonly requires?: readonly Requirement[];
+  /** The flag without which the option is refused. */
+  readonly dependsOn?: string;
+  /** The flags with which the option is refused, each with the reason. */
+  readonly excludes?: Readonly<Record<string, string>>;
+  readonly fault?: StandingFault<NoInfer<T>>;
   /**
    * The syntax, help and default. Commands, files and URLs that predate the
    * option get that default, so it must leave their runs unchanged.

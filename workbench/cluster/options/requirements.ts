@@ -1,12 +1,14 @@
 /**
- * Finds the options that can have no effect in a run.
+ * Finds the options that contradict each other, or can have no effect in a run.
  *
  * @module
  */
 import { type RunOptions } from "./run_options.ts";
 import { isModulePath } from "../base/user_file.ts";
 import { type Requirement } from "./option.ts";
-import { argumentsOf, OPTION_ROWS } from "./rows.ts";
+import { argumentsOf, isSet, OPTION_ROWS, type OptionValues } from "./rows.ts";
+import { type Effect, mayHaveEffect } from "@glomers/checkers/run";
+import { UsageError } from "@glomers/flags";
 
 interface Condition {
   /** The flags that meet the requirement. */
@@ -15,8 +17,13 @@ interface Condition {
   mayBeMet(run: RunOptions): boolean;
 }
 
-const isScripted = ({ faultScript, schedule }: RunOptions): boolean =>
-  (faultScript ?? schedule) !== undefined;
+/** Requires a fault that has one of some effects. A script may have any. */
+const faultWith = (remedy: string, ...effects: Effect[]): Condition => ({
+  remedy,
+  mayBeMet: ({ nemesis, faultScript, schedule }) =>
+    (faultScript ?? schedule) !== undefined ||
+    nemesis.some((name) => mayHaveEffect(name, ...effects)),
+});
 
 const disk: Condition = {
   remedy: "--disk",
@@ -37,16 +44,10 @@ const CONDITIONS: Readonly<Record<Requirement, Condition>> = {
     remedy: "--nemesis",
     mayBeMet: ({ nemesis }) => nemesis.length > 0,
   },
-  faults: {
-    remedy: "--nemesis",
-    mayBeMet: (run) => run.nemesis.length > 0 || isScripted(run),
-  },
-  kills: {
-    remedy: "--nemesis kill",
-    mayBeMet: (run) =>
-      isScripted(run) ||
-      run.nemesis.some((name) => name === "kill" || isModulePath(name)),
-  },
+  outages: faultWith("--nemesis kill or pause", "stops-nodes", "pauses-nodes"),
+  partitions: faultWith("--nemesis partition", "blocks-links"),
+  kills: faultWith("--nemesis kill", "stops-nodes"),
+  python: { remedy: "the Python host", mayBeMet: () => false },
 };
 
 /** The requirements that a command or a host meets, whatever the options are. */
@@ -66,4 +67,23 @@ export function idleOptionNotes(
       ? []
       : [`${flag} has no effect without ${remedies.join(" and ")}.`];
   });
+}
+
+/** @throws {UsageError} if an option lacks one that it depends on, or excludes another */
+export function checkCombination(values: OptionValues): void {
+  const given = OPTION_ROWS.filter((row) => isSet(row, values));
+  const names = new Set(given.map(({ name }) => name));
+  for (
+    const { name, flag: { alias = name }, dependsOn, excludes = {} } of given
+  ) {
+    if (dependsOn !== undefined && !names.has(dependsOn)) {
+      throw new UsageError(`--${alias} requires --${dependsOn}`);
+    }
+    for (const [other, reason] of Object.entries(excludes)) {
+      if (!names.has(other)) continue;
+      throw new UsageError(
+        `--${alias} cannot be combined with --${other}, because ${reason}`,
+      );
+    }
+  }
 }

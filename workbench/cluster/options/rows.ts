@@ -40,9 +40,9 @@ export const rowsWithRole = (...roles: readonly OptionRole[]): OptionRow[] =>
   OPTION_ROWS.filter(({ role }) => roles.includes(role));
 
 /** Builds options from rows. `valueOf` must return a value of the row's flag. */
-export const valuesOf = (
-  rows: readonly OptionRow[],
-  valueOf: (row: OptionRow) => unknown,
+export const valuesOf = <Row extends OptionRow>(
+  rows: readonly Row[],
+  valueOf: (row: Row) => unknown,
 ): Partial<OptionValues> =>
   Object.fromEntries(rows.map((row) => [row.key, valueOf(row)]));
 
@@ -88,3 +88,9 @@ export const STAGE_OPTIONS: Partial<OptionValues> = valuesOf(
   OPTION_ROWS.filter(({ inStages }) => inStages !== undefined),
   ({ inStages }) => inStages,
 );
+
+/** Checks whether an option has another value than its default. */
+export const isSet = (
+  { key, flag }: OptionRow,
+  run: Partial<OptionValues>,
+): boolean => (run[key] ?? flag.default) !== flag.default;

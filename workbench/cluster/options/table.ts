@@ -47,6 +47,12 @@ const kinds = someOf(faults, {
   defaultText: "none",
 });
 
+const percent = (probability: number): string =>
+  probability.toLocaleString("en", {
+    style: "percent",
+    maximumSignificantDigits: 4,
+  });
+
 /** The options, in the order in which commands and files list them. */
 export const OPTION_TABLE = {
   timeLimitSeconds: option({
@@ -224,6 +230,10 @@ export const OPTION_TABLE = {
     name: "ordered-links",
     role: "assumption",
     group: "Network",
+    excludes: {
+      "p-duplicate": "an ordered link never duplicates a message",
+      "schedule": "a schedule sets the order of messages itself",
+    },
     flag: toggle(
       "keep each link between servers in order, as TCP does: it may stall or " +
         "break, but never reorders or duplicates messages",
@@ -235,7 +245,7 @@ export const OPTION_TABLE = {
     name: "down-queue",
     role: "setting",
     group: "Network",
-    requires: ["faults"],
+    requires: ["outages"],
     flag: numberOr<"unbounded">("unbounded", "natural", {
       value: "N",
       help: "number of messages queued for a paused or killed node; further " +
@@ -250,6 +260,11 @@ export const OPTION_TABLE = {
     name: "p-loss",
     role: "claim",
     group: "Network",
+    fault: {
+      describe: (p) => `${percent(p)} message loss`,
+      target: "network",
+      step: "drop",
+    },
     flag: number("share", {
       value: "P",
       help: "probability that a message between servers, including services, " +
@@ -266,6 +281,12 @@ export const OPTION_TABLE = {
     name: "p-duplicate",
     role: "claim",
     group: "Network",
+    fault: {
+      describe: (p) => `${percent(p)} message duplication`,
+      target: "network",
+      step: "duplicate",
+      permitsLiveness: true,
+    },
     flag: number("share", {
       value: "P",
       help: "probability that a message between servers is delivered twice",
@@ -321,7 +342,7 @@ export const OPTION_TABLE = {
     name: "failover-within",
     role: "check",
     group: "Checks",
-    requires: ["faults"],
+    requires: ["partitions"],
     flag: optional(number("positive", {
       value: "S",
       help: "require a majority that a partition separates from the other " +
@@ -368,6 +389,12 @@ export const OPTION_TABLE = {
     role: "claim",
     group: "Disks",
     requires: ["disk", "kills"],
+    dependsOn: "disk",
+    fault: {
+      describe: () => "wiped disks",
+      target: "disks",
+      permitsLiveness: true,
+    },
     flag: {
       ...toggle("erase a node's disk when it is killed; requires `--disk`"),
       alias: "wipe-on-kill",
@@ -430,6 +457,7 @@ export const OPTION_TABLE = {
     role: "setting",
     group: "Network",
     needsVirtualTime: true,
+    excludes: { "schedule": "each step of a schedule delivers one message" },
     flag: number("notNegative", {
       value: "MS",
       help: "make each node receive its waiting messages at once, every MS " +
@@ -444,6 +472,7 @@ export const OPTION_TABLE = {
     role: "claim",
     group: "Faults",
     needsVirtualTime: true,
+    fault: { describe: () => "clock skew", target: "clocks" },
     flag: number("notNegative", {
       value: "MS",
       help: "make the nodes' clocks drift, and jump by up to this many ms",
@@ -472,6 +501,10 @@ export const OPTION_TABLE = {
     group: "Disks",
     needsVirtualTime: true,
     requires: ["files"],
+    fault: {
+      describe: (size) => `disks that are full at ${size} bytes`,
+      target: "disks",
+    },
     flag: numberOr<"unbounded">("unbounded", "natural", {
       value: "BYTES",
       help: "capacity of each node's disk",
@@ -500,6 +533,11 @@ export const OPTION_TABLE = {
     group: "Disks",
     needsVirtualTime: true,
     requires: ["disk", "kills"],
+    fault: {
+      describe: () => "disk corruption",
+      target: "disks",
+      permitsLiveness: true,
+    },
     flag: number("share", {
       value: "P",
       help:
@@ -556,6 +594,7 @@ export const OPTION_TABLE = {
     role: "technique",
     group: "Cluster and load",
     needsVirtualTime: true,
+    requires: ["python"],
     flag: toggle(
       "on the Python host, also switch threads at locks and queues, as the " +
         "check of an exercise does",

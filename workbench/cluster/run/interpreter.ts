@@ -146,7 +146,7 @@ export class Interpreter {
    *
    * @param marks additional fields of the event: the number of the fault
    * (`fault`), whether a fault script injected it (`byHand`), its cause
-   * (`why`), the kind of kill (`kind`), and the outcome of a request by the
+   * (`why`), whether it is an effect of a custom fault (`isEffect`), the kind of kill (`kind`), and the outcome of a request by the
    * nemesis
    */
   recordFault(
@@ -156,12 +156,14 @@ export class Interpreter {
       & {
         readonly fault?: number;
         readonly byHand?: true;
+        readonly isEffect?: true;
         readonly why?: string;
         readonly kind?: KillKind;
       }
       & Partial<Ending> = {},
   ): void {
-    if (Array.isArray(value)) this.#affected = value;
+    // Recording an effect must not change the requests of a run.
+    if (Array.isArray(value) && !marks.isEffect) this.#affected = value;
     this.#history.push({
       type: "info",
       process: NEMESIS,

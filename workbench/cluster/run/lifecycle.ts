@@ -34,6 +34,7 @@ import { type RunEnvironment } from "./environment.ts";
 import { type Meter } from "./figures/meter.ts";
 import { load, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
+import { recordedVictim } from "../nemeses/recorded_victim.ts";
 
 /** Everything that was recorded during a run, before it is checked. */
 export interface RunRecord extends RunSize {
@@ -130,9 +131,19 @@ export async function executeRun(
     interpreter = createInterpreter(options, world, spec, parts);
     if (parts.limit) parts.limit.history = interpreter.history;
     world.watch?.(interpreter.history);
+    const { history } = interpreter;
+    const victimOf = (nemesis: string) =>
+      recordedVictim(cluster, history, (f, value, marks) => {
+        const fault = size.faultKinds.lastIndexOf(nemesis);
+        interpreter?.recordFault(f, value, {
+          ...fault >= 0 && { fault },
+          ...marks,
+          isEffect: true,
+        });
+      });
     cycles = faultCycles(
       options.nemesis,
-      cluster,
+      victimOf,
       faultRandom,
       fail,
       options.nemesisSchedule,
@@ -153,7 +164,7 @@ export async function executeRun(
     mainOperations: 0,
     faults: 0,
     operationStarts: [],
-    faultKinds: [],
+    faultKinds: [] as string[],
   };
   let error: RunError | undefined;
   let unheard: string[] = [];

@@ -101,6 +101,8 @@ export interface SimulationSettings extends HostSettings {
    * and with the number of newer values.
    */
   readonly onStaleRead?: (request: number, age: number) => void;
+  /** Called when a write does not fit on a disk, with the virtual time in ms. */
+  readonly onDiskFull?: (id: string, time: number) => void;
   /** Called after each simulated event, with the virtual time in ms. */
   readonly onEvent?: (time: number) => void;
   /** A replacement for {@linkcode VirtualScheduler.betweenEvents}. */
@@ -214,6 +216,7 @@ async function runCluster(
     mapPaths,
     observerOf,
     log,
+    onDiskFull: settings.onDiskFull,
     onSync: adversary && ((id, ms) => adversary.onSync(id, ms)),
   }, settings);
   const launcher = withPrintedState(hosts, {

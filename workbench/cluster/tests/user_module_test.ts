@@ -121,6 +121,6 @@ Deno.test("user module: a nemesis without an end method is rejected", (t) =>
     };
     await wording.throws(
       t,
-      () => faultCycles([path], emptyCluster, new Random("")),
+      () => faultCycles([path], () => emptyCluster, new Random("")),
     );
   }));

@@ -3,12 +3,20 @@
  *
  * @module
  */
-import { counted } from "@glomers/common";
-import { list, plain } from "@glomers/checkers/findings";
+import { capital, counted } from "@glomers/common";
+import { plain } from "@glomers/checkers/findings";
 import { type RunDocument } from "@glomers/analysis";
 import { lostValues } from "@glomers/analysis/queries";
-import { describeConstantFaults, verdictOf } from "@glomers/viewer/text";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { verdictOf } from "@glomers/viewer/text";
+import {
+  describeStandingFaults,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import {
+  describeMissingFaults,
+  kindBegunBy,
+  kindOfNemesis,
+} from "@glomers/checkers/run";
 
 /**
  * Returns a one-line summary of a run's result. This is the headline of the
@@ -45,32 +53,12 @@ export const describeLatency = (
     ? "no latency"
     : `${latencyMs} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
 
-const faults: Readonly<Record<string, string>> = {
-  partition: "network partitions",
-  kill: "node kills",
-  pause: "node pauses",
-  "one-way": "one-way partitions",
-  membership: "membership changes",
-};
-
 /** Describes fault kinds, such as `network partitions, node pauses`. */
 export const describeFaultKinds = (nemesis: readonly string[]): string =>
-  nemesis.map((kind) => faults[kind] ?? kind).join(", ");
+  nemesis.map((name) => kindOfNemesis(name)?.nemesis?.label ?? name).join(", ");
 
 /**
- * For each fault kind, a pattern that matches the `f` field of its history
- * events, and the note to show if the fault never occurred.
- */
-const unseen: Readonly<Record<string, readonly [f: RegExp, label: string]>> = {
-  partition: [/^(start-partition|cut)$/, "no partition occurred"],
-  kill: [/^kill$/, "no node was killed"],
-  pause: [/^pause$/, "no node was paused"],
-  "one-way": [/^start-one-way$/, "no one-way partition occurred"],
-  membership: [/^remove-member$/, "no node was removed"],
-};
-
-/**
- * Returns a note such as `No partition occurred in this run` if some of the
+ * Returns a note such as `No partition fault happened in this run` if some of the
  * requested faults never occurred, because a passing verdict then does not show
  * that the program tolerates those faults. Returns `undefined` if all requested
  * faults occurred or the run did not pass.
@@ -80,14 +68,15 @@ export function missingFaultsNote(
   { valid, faults }: Pick<RunDocument, "valid" | "faults">,
 ): string | undefined {
   if (valid !== true) return undefined;
-  const missing = nemesis.flatMap((kind) => {
-    const [f, note] = unseen[kind] ?? [];
-    const isMissing = f && !faults.some((fault) => f.test(fault.f));
-    return isMissing && note ? [note] : [];
+  const missing = nemesis.filter((name) => {
+    const wanted = kindOfNemesis(name);
+    return wanted &&
+      !faults.map(kindBegunBy).some((kind) =>
+        kind?.effect === wanted.effect && kind.isOneWay === wanted.isOneWay
+      );
   });
   if (missing.length === 0) return undefined;
-  const text = plain(list(missing));
-  return `${text[0].toUpperCase()}${text.slice(1)} in this run`;
+  return `${capital(describeMissingFaults(missing))} in this run`;
 }
 
 /**
@@ -98,7 +87,7 @@ export function describeFaultSettings(run: SimulatedRun): string {
   const { nemesis } = run;
   const parts = [
     ...nemesis.length > 0 ? [describeFaultKinds(nemesis)] : [],
-    ...describeConstantFaults(run),
+    ...describeStandingFaults(run),
     ...run.faultScript ? ["scripted faults"] : [],
   ];
   return parts.length === 0 ? "no faults" : parts.join(", ");

@@ -8,7 +8,6 @@ import { lstat, readdir, readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type ListedRun } from "@glomers/analysis";
-import { describeConstantFaults } from "@glomers/viewer/text";
 import { excusedLossesIn } from "@glomers/store/document";
 import {
   type Described,
@@ -32,6 +31,10 @@ import {
   stableLatencies,
 } from "@glomers/store/maelstrom";
 import { authorOf, dateOf, isInProgress } from "@glomers/store";
+import {
+  describeStandingFaults,
+  fromStoredNames,
+} from "@glomers/cluster/options";
 
 /**
  * The time that one call to `list` may spend reading runs, in ms. The remaining
@@ -221,11 +224,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
     nodes: Array.isArray(nodeIds) ? nodeIds.length : undefined,
     nemesis: Array.isArray(nemesis) ? nemesis.join(", ") : undefined,
     faults: Array.isArray(nemesis) ? nemesis.map(String) : undefined,
-    mishaps: describeConstantFaults({
-      pLoss: numberOf(options.pLoss),
-      pDuplicate: numberOf(options.pDuplicate),
-      clockSkewMs: numberOf(options.clockSkew),
-    }),
+    mishaps: describeStandingFaults(fromStoredNames(options)),
     forgiven: excusedLossesIn(workload),
     seed: text(seed),
     msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),

@@ -4,9 +4,9 @@
  * @module
  */
 import { type FileSystemComparison } from "@glomers/analysis/explanation";
-import { isModulePath } from "@glomers/cluster/options";
 import { runOne, type Seeds } from "../seeds.ts";
 import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
+import { kindOfNemesis, mayHaveEffect } from "@glomers/checkers/run";
 
 /** The number of replays. One is not enough, because the losses are random. */
 const REPLAYS = 16;
@@ -42,7 +42,10 @@ function mayLosePower(
   const isScripted = faultScript?.steps.some((step) =>
     step.do === "kill" && step.kind !== "crash"
   );
-  // A user's nemesis may inject any fault.
+  // A user's nemesis may choose the kind of each kill itself.
   return isScripted ||
-    nemesis.some((kind) => kind === "kill" ? pCrash !== 1 : isModulePath(kind));
+    nemesis.some((name) =>
+      mayHaveEffect(name, "stops-nodes") &&
+      (pCrash !== 1 || !kindOfNemesis(name))
+    );
 }

@@ -127,6 +127,9 @@ export function detailsOf(
   );
   return [
     ...lines.map((line, i) => i === 0 ? line + place : line),
+    ...copies.filter(({ isDiskFull }) => isDiskFull).map(({ node }) =>
+      `** The disk of ${node} was full, so a write failed.`
+    ),
     ...shown.map((line) => `log: ${truncate(line, MAX_LENGTH)}`),
   ];
 }
@@ -138,7 +141,7 @@ export function describeRestart(
   values: readonly RegExp[],
   room: Room,
 ): string[] {
-  if (fault.do !== "kill" || recovery === undefined) return [];
+  if (fault?.do !== "kill" || recovery === undefined) return [];
   const { node } = fault;
   const steps = stateStepsOf(index.record).filter((step) => step.node === node);
   const start = steps.findIndex(({ event, time }) =>

@@ -5,7 +5,7 @@
  */
 import { type CitedEvents, formatTime } from "@glomers/analysis/explanation";
 import { counted, stringifyJson } from "@glomers/common";
-import { NEMESIS, type Op } from "@glomers/checkers/history";
+import { type Op } from "@glomers/checkers/history";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type DataFlow } from "./data_flow.ts";
@@ -17,6 +17,7 @@ import {
   ROUNDING,
 } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
+import { faultPeriods } from "@glomers/checkers/run";
 
 /** A fault, which may consist of several steps, such as a cut and its end. */
 export interface Deviation {
@@ -24,7 +25,11 @@ export interface Deviation {
   readonly at: number;
   readonly text: string;
   readonly evidence: CitedEvents;
-  /** The steps that begin it. */
+  /** What a fault of `--nemesis` did. */
+  readonly details?: readonly string[];
+  /** The nodes that it killed. */
+  readonly killed?: readonly string[];
+  /** The steps that begin it. A fault of `--nemesis` has none. */
   readonly steps: readonly FaultStep[];
   /** The few moments that show its effect. */
   readonly effects: readonly Moment[];
@@ -47,12 +52,8 @@ interface Fault {
   readonly end?: Op;
 }
 
-/** The events that end each lasting fault. */
-const ENDINGS: Readonly<Record<string, readonly string[] | undefined>> = {
-  cut: ["heal"],
-  kill: ["start"],
-  pause: ["resume", "kill"],
-};
+export const actsOnMessage = ({ steps }: Deviation): boolean =>
+  steps.some((step) => "message" in step);
 
 const timeOf = ({ time }: Op): number => time / 1e6;
 const arrivalOf = ({ arrivedAt, time }: Moment): number => arrivedAt ?? time;
@@ -72,7 +73,7 @@ const SAME_TYPE = 0.2;
 /** The similarity that is added if they also have the same sender. */
 const SAME_SENDER = 0.5;
 
-/** Describes the faults of a run in chronological order. */
+/** Describes the faults of a run's script. */
 export function deviationsOf(
   steps: readonly FaultStep[],
   { nodeIds, disk }: SimulatedRun,
@@ -89,7 +90,7 @@ export function deviationsOf(
       describePartition(group, nodeIds, index)
     ),
     ...faults.flatMap((fault) => describeOther(fault, disk, index, flow) ?? []),
-  ].toSorted((a, b) => a.at - b.at);
+  ];
 }
 
 /** Checks whether an event is about the message, the link or the node of a step. */
@@ -107,8 +108,13 @@ function faultsOf(
   steps: readonly FaultStep[],
   { record }: MessageIndex,
 ): Fault[] {
-  const events = record.history.filter(({ process }) => process === NEMESIS);
+  const events = record.history.filter(({ byHand }) => byHand);
   const unmatched = new Set(events.filter(({ ended }) => ended === undefined));
+  const ends = new Map(
+    faultPeriods(record.history).map((
+      { kind, begin, end },
+    ) => [begin.index, kind?.end ? end : undefined]),
+  );
   // Later steps choose first, so that a skipped step cannot take their events.
   return steps.toSorted((a, b) => a.at - b.at).toReversed().flatMap(
     (step): Fault[] => {
@@ -123,10 +129,7 @@ function faultsOf(
       );
       if (start === undefined) return [];
       unmatched.delete(start);
-      const end = events.find((event) =>
-        event.index > start.index && ENDINGS[step.do]?.includes(event.f) &&
-        concerns(event, step)
-      );
+      const end = ends.get(start.index);
       // A step waits for the load to begin, except for the jump of a clock.
       const hasWaited = step.do !== "skew" &&
         timeOf(start) > step.at + ROUNDING;
@@ -245,7 +248,12 @@ function describeOther(
         ? "restarted at once"
         : `restarted at ${formatEnd(fault)}`;
       const text = `${step.node} ${verb}, and ${sequel}.`;
-      return { ...common, text, ...nodeOutageOf(fault, step.node, index) };
+      return {
+        ...common,
+        text,
+        killed: [step.node],
+        ...nodeOutageOf(fault, step.node, index),
+      };
     }
     case "pause": {
       const text = `${step.node} was paused until ${formatEnd(fault)}.`;

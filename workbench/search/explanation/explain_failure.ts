@@ -27,6 +27,7 @@ import { selectMoments } from "./select_moments.ts";
 import { firstDifference } from "./state_changes.ts";
 import { symptomOf } from "./symptom.ts";
 import { faultEntry, timelineOf } from "./timeline.ts";
+import { nemesisFaultsOf } from "./nemesis_faults.ts";
 
 /** The number of faults above which the last one says little about the failure. */
 const MAX_TWIN_FAULTS = 8;
@@ -91,7 +92,9 @@ export async function explainFailure(
     waitingTime,
   });
   const flow = new DataFlow(index);
-  const deviations = deviationsOf(steps, run, index, flow);
+  const injected = nemesisFaultsOf(run.nodeIds, index);
+  const deviations = [...deviationsOf(steps, run, index, flow), ...injected]
+    .toSorted((a, b) => a.at - b.at);
   const symptom = symptomOf(verdict.findings[0], index);
   const facts = { index, flow, deviations, symptom };
   const found = findDamage(verdict.findings[0], run, index, symptom);
@@ -111,7 +114,13 @@ export async function explainFailure(
     faults: deviations.map(faultEntry),
     isMinimal,
     randomChoices: [
-      ...randomChoicesOf(run),
+      // Omit the faults that are listed, and a limit that no disk reached.
+      ...randomChoicesOf({
+        ...run,
+        ...injected.length > 0 && { nemesis: [] },
+        ...!index.moments.some(({ isDiskFull }) => isDiskFull) &&
+          { diskSize: "unbounded" },
+      }),
       ...!run.freshReads && events.messages.some(({ staleness }) => staleness)
         ? ["stale reads of seq-kv"]
         : [],
@@ -143,7 +152,7 @@ async function compareWithTwin(
     ? deviations.at(-1)
     : undefined;
   if (
-    last === undefined || !events.events.some(({ kind }) => kind === "state")
+    !last?.steps.length || !events.events.some(({ kind }) => kind === "state")
   ) {
     return undefined;
   }

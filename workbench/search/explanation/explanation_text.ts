@@ -64,7 +64,8 @@ function formatPath(
   const isTraced =
     !explanation.timeline.some(({ isMinor, losesData }) =>
       losesData && !isMinor
-    ) && faults.length === 1 && randomChoices.length === 0 &&
+    ) && faults.length === 1 && !faults[0].isFromNemesis &&
+    randomChoices.length === 0 &&
     finding?.cause !== undefined &&
     finding.steps.some(({ facts }) =>
       facts?.some(({ kind }) => kind === "dropped")

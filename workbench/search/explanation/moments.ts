@@ -34,6 +34,8 @@ export interface Moment {
   /** The log lines, except those that repeat a message. */
   readonly logs: string[];
   readonly steps: StateStep[];
+  /** Whether a write did not fit on the node's disk. */
+  isDiskFull?: true;
 }
 
 type Draft = Omit<Moment, "index">;
@@ -61,6 +63,9 @@ export function momentsOf({ events, messages }: RunEvents): Moment[] {
     switch (event.kind) {
       case "log":
         current(time, event.node).logs.push(...tellingLines(event.text));
+        break;
+      case "disk-full":
+        current(time, event.node).isDiskFull = true;
         break;
       case "state": {
         const { step } = event;
@@ -105,8 +110,8 @@ export function momentsOf({ events, messages }: RunEvents): Moment[] {
     }
   }
   return [...drafts]
-    .filter(({ message, sent, logs, steps }) =>
-      message || sent.length + logs.length + steps.length > 0
+    .filter(({ message, sent, logs, steps, isDiskFull }) =>
+      message || isDiskFull || sent.length + logs.length + steps.length > 0
     )
     .map((draft, index) => ({ ...draft, index }));
 }

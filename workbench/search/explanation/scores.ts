@@ -111,11 +111,10 @@ function firstAfterRestarts(
   { index, deviations, symptom }: FailureFacts,
 ): Set<Moment> {
   const kills = new Map(
-    deviations.flatMap(({ at, steps: [step] }) =>
-      step.do === "kill" && at <= symptom.end &&
-        !index.nodesWithVariables.has(step.node)
-        ? [[step.node, at] as const]
-        : []
+    deviations.flatMap(({ at, killed = [] }) =>
+      killed.filter((node) =>
+        at <= symptom.end && !index.nodesWithVariables.has(node)
+      ).map((node) => [node, at] as const)
     ),
   );
   const later = index.moments.filter(({ message }) =>

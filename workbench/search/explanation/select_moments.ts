@@ -7,7 +7,7 @@
  * @module
  */
 import { deliveriesOf, type DoubleStore, doubleStoreOf } from "./deliveries.ts";
-import { type Deviation } from "./deviations.ts";
+import { actsOnMessage, type Deviation } from "./deviations.ts";
 import { type MessageIndex } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts, kindOf, scoresOf } from "./scores.ts";
@@ -66,6 +66,7 @@ export function selectMoments(
     ...deliveriesOf(facts),
     ...dropsOf(facts),
     ...callsBehindAnswer(facts),
+    ...index.moments.filter(({ isDiskFull }) => isDiskFull).slice(0, 1),
     ...decisive,
   ];
   const effects = essentialFaults(deviations).flatMap(({ effects }) => effects);
@@ -121,7 +122,7 @@ export function selectMoments(
 
 /** Returns all faults if they are few, or else the faults of messages if those are. */
 function essentialFaults(all: readonly Deviation[]): readonly Deviation[] {
-  const ofMessages = all.filter(({ steps }) => "message" in steps[0]);
+  const ofMessages = all.filter(actsOnMessage);
   return [all, ofMessages].find(({ length }) => length <= FEW_FAULTS) ?? [];
 }
 

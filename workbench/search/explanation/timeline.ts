@@ -13,7 +13,7 @@ import {
   formatLocation,
   VERBOSE,
 } from "./details.ts";
-import { type Deviation } from "./deviations.ts";
+import { actsOnMessage, type Deviation } from "./deviations.ts";
 import { type MessageIndex, partyOf } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts } from "./scores.ts";
@@ -46,6 +46,7 @@ export function faultEntry(
     fault: position + 1,
     nodes: [...new Set(nodes)],
     evidence,
+    ...steps.length === 0 && { isFromNemesis: true },
     ...until !== undefined && { until },
   };
 }
@@ -76,8 +77,8 @@ function faultsOnPath(
   { all, major }: MomentSelection,
   isMinimal: boolean,
 ): TimelineEntry[] {
-  const outages = deviations.filter(({ steps }) => !("message" in steps[0]));
-  const isKill = ({ steps }: Deviation) => Number(steps[0].do === "kill");
+  const outages = deviations.filter((fault) => !actsOnMessage(fault));
+  const isKill = ({ killed = [] }: Deviation) => Number(killed.length > 0);
   const shown = deviations.length <= FEW_FAULTS
     ? deviations
     : isMinimal
@@ -90,9 +91,12 @@ function faultsOnPath(
     const touches = (moments: ReadonlySet<Moment>) =>
       deviation.touched.some((moment) => moments.has(moment));
     if (shown.includes(deviation) || touches(major)) {
-      const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
-        describeRestart(deviation, index, values, room)
-      );
+      const [brief, verbose] = [BRIEF, VERBOSE].map((
+        room,
+      ) => [
+        ...deviation.details ?? [],
+        ...describeRestart(deviation, index, values, room),
+      ]);
       return [{ ...entry, ...detailFields(brief, verbose) }];
     }
     return touches(all) ? [{ ...entry, isMinor: true }] : [];

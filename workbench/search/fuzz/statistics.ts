@@ -4,11 +4,12 @@
  * @module
  */
 import { type FaultStep } from "@glomers/cluster/faults";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, standingFaultsOf } from "@glomers/cluster/options";
 import { counted } from "@glomers/common";
 import { type FailingRun, withScript } from "../shrink/failing_run.ts";
 import { type FuzzResult, isFailure } from "./fuzzer.ts";
 import { UncheckedRuns } from "./unchecked_runs.ts";
+import { basename } from "pathe";
 
 /**
  * The share of unchecked runs from which a search has no verdict, and a margin in
@@ -57,6 +58,8 @@ export interface Totals {
   readonly steps: Partial<Record<FaultStep["do"], number>>;
   /** The number of faults of one-way and custom nemeses. */
   otherFaults: number;
+  /** The number of runs with each such nemesis or standing fault, by its name. */
+  readonly runsWith: Record<string, number>;
   readonly ranges: Partial<Record<keyof typeof measures, Range>>;
   /** The number of distinct sequences of three events at a node. */
   behaviors: number;
@@ -75,6 +78,7 @@ export class Statistics {
     messages: 0,
     steps: {},
     otherFaults: 0,
+    runsWith: {},
     ranges: {},
     behaviors: 0,
     lastNewBehavior: 0,
@@ -89,8 +93,6 @@ export class Statistics {
   /** The note of the first run in which the stop of a node was excused. */
   #stopNote: string | undefined;
 
-  /** The nemeses that had an effect in some run. */
-  readonly #effective = new Set<string>();
   readonly #unchecked = new UncheckedRuns();
   /** The first run with each type of request. */
   readonly #firstWith = new Map<string, FuzzResult>();
@@ -156,7 +158,7 @@ export class Statistics {
       membership,
     };
     return claimed.filter((kind) =>
-      !byAdversary[kind] && !this.#effective.has(kind)
+      !byAdversary[kind] && !this.totals.runsWith[basename(kind)]
     );
   }
 
@@ -187,8 +189,13 @@ export class Statistics {
     totals.operations += verdict.operations;
     totals.messages += verdict.messages;
     totals.otherFaults += verdict.faults;
-    for (const kind of run.nemesis) {
-      if (!verdict.missingFaults?.includes(kind)) this.#effective.add(kind);
+    const faults = [
+      ...run.nemesis.filter((name) => !verdict.missingFaults?.includes(name))
+        .map((name) => basename(name)),
+      ...standingFaultsOf(run).map(({ name }) => `--${name}`),
+    ];
+    for (const name of faults) {
+      totals.runsWith[name] = (totals.runsWith[name] ?? 0) + 1;
     }
     for (const name of keysOf(measures)) {
       const value = measures[name](run);

@@ -10,7 +10,13 @@ import {
   MAX_HOLD,
 } from "@glomers/cluster/faults";
 import { Random } from "@glomers/cluster";
-import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  CALM_VALUES,
+  FAULT_ROWS,
+  numberedNodeIds,
+  type SimulatedRun,
+  valuesOf,
+} from "@glomers/cluster/options";
 import { type SeedJob } from "../verdict.ts";
 import { drawFocus, drawFocusedLatencies, loadOf } from "./focus.ts";
 import {
@@ -27,6 +33,21 @@ export interface FuzzJob extends SeedJob {
 
 /** The nemeses whose faults the adversary injects. The others run as usual. */
 const ADVERSARY_NEMESES = ["kill", "pause", "partition", "membership"] as const;
+
+/**
+ * The standing faults that draw from a run's main random stream, in this order.
+ * Any other has its own stream, so that adding one changes no search.
+ */
+const SHARED_STREAM: readonly string[] = [
+  "pLoss",
+  "clockSkewMs",
+  "pDuplicate",
+  "pCorrupt",
+  "wipe",
+];
+
+const DRAWN_FAULTS = FAULT_ROWS.filter(({ role }) => role === "claim")
+  .sort((a, b) => SHARED_STREAM.indexOf(a.key) - SHARED_STREAM.indexOf(b.key));
 
 /** Returns a list in which each value occurs as often as its weight. */
 function weighted(weights: Readonly<Record<number, number>>): number[] {
@@ -304,22 +325,24 @@ class RunDraw {
   }
 
   /** Draws the faults that strike at random throughout a run. */
-  randomFaults(checksLiveness: boolean) {
-    const { random } = this;
-    const { pLoss, clockSkewMs, pDuplicate, pCorrupt, wipe } = this.#base;
-    const drawUpTo = (limit: number) => {
-      const less = Math.min(limit, rounded(limit / random.logUniform(1, 10)));
-      return this.#uses() ? random.pick([less, limit]) : 0;
-    };
-    return {
-      // Loss and clock skew never end, so a run with them has no last fault
-      // from which to measure recovery.
-      pLoss: checksLiveness ? 0 : drawUpTo(pLoss),
-      clockSkewMs: checksLiveness ? 0 : drawUpTo(clockSkewMs),
-      pDuplicate: drawUpTo(pDuplicate),
-      pCorrupt: random.chance(3 / 4) ? pCorrupt : 0,
-      wipe: wipe && random.chance(1 / 2),
-    };
+  standingFaults(checksLiveness: boolean): Partial<SimulatedRun> {
+    return valuesOf(DRAWN_FAULTS, ({ key, flag, fault }) => {
+      if (checksLiveness && !fault.permitsLiveness) return flag.default;
+      const claimed = this.#base[key];
+      const random = SHARED_STREAM.includes(key)
+        ? this.random
+        : this.random.fork(key);
+      if (typeof claimed !== "number") {
+        return claimed && random.chance(1 / 2) ? claimed : flag.default;
+      }
+      // A fault of the disks strikes only at a kill, so it is rare enough.
+      if (fault.target === "disks") return random.chance(3 / 4) ? claimed : 0;
+      const less = Math.min(
+        claimed,
+        rounded(claimed / random.logUniform(1, 10)),
+      );
+      return random.chance(this.variety) ? random.pick([less, claimed]) : 0;
+    });
   }
 
   nodeArguments(): string[] {
@@ -391,7 +414,7 @@ export function drawJob(
     seed,
     own: draw.workloadFlags(),
     ...draw.timing(timeScale, load.rate, maxLatency),
-    ...draw.randomFaults(checksLiveness),
+    ...draw.standingFaults(checksLiveness),
     nemesis,
     nemesisIntervalSeconds: nemesis.length > 0
       ? rounded(load.timeLimitSeconds / random.logUniform(2, 30))
@@ -452,9 +475,7 @@ export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
       rate: unlessFixed(space, "rate", 10),
       latencyMs: unlessFixed(space, "latencyMs", 1),
       diskLatencyMs: unlessFixed(space, "diskLatencyMs", 1),
-      pLoss: 0,
-      pDuplicate: 0,
-      clockSkewMs: 0,
+      ...CALM_VALUES,
       nemesis: [],
       nemesisIntervalSeconds: base.nemesisIntervalSeconds,
       recoversWithinSeconds: undefined,

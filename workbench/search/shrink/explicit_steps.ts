@@ -14,11 +14,16 @@ import {
 import { isObject } from "@glomers/maelstrom/basics";
 import { type Loss } from "@glomers/cluster";
 import { type FaultStep, justBefore } from "@glomers/cluster/faults";
-import { OPTION_TABLE, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  defaultsOf,
+  describeStandingFaults,
+  FAULT_ROWS,
+  OPTION_TABLE,
+  type SimulatedRun,
+  standingFaultsOf,
+} from "@glomers/cluster/options";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
-
-/** The nemeses whose faults can be written as steps. */
-const CONVERTIBLE = ["partition", "one-way", "kill", "pause"];
+import { kindBegunBy, kindEndedBy, kindOfNemesis } from "@glomers/checkers/run";
 
 /** The delay that separates simultaneous arrivals and keeps their order, in ms. */
 const TIE_BREAK = 1e-6;
@@ -45,19 +50,16 @@ const hasJitter = (run: SimulatedRun): boolean =>
  * numbers that the later messages get.
  */
 export function hasRandomNetwork(run: SimulatedRun): boolean {
-  return hasJitter(run) || run.pLoss > 0 || run.pDuplicate > 0;
+  return hasJitter(run) ||
+    standingFaultsOf(run).some(({ fault }) => fault.target === "network");
 }
 
-/** Lists the random choices that a run still makes outside its script. */
+/** Lists the random choices and standing faults that a run has outside its script. */
 export function randomChoicesOf(run: SimulatedRun): string[] {
   return [
     ...hasJitter(run) ? ["random latency"] : [],
-    ...run.pLoss > 0 ? ["random message loss"] : [],
-    ...run.pDuplicate > 0 ? ["random duplication"] : [],
+    ...describeStandingFaults(run),
     ...run.nemesis.length > 0 ? ["faults of `--nemesis`"] : [],
-    ...run.clockSkewMs > 0 ? ["clock skew"] : [],
-    ...run.pCorrupt > 0 ? ["disk corruption"] : [],
-    ...run.wipe ? ["wiped disks"] : [],
     ...run.schedule === undefined ? [] : ["the choices of `--schedule`"],
   ];
 }
@@ -76,9 +78,9 @@ export function explicitRuns(
   const journeys = journeysOf(record).map((journey) =>
     withoutBatchWait(journey, run)
   );
-  const convertsNemeses = run.nemesis.every((name) =>
-    CONVERTIBLE.includes(name)
-  );
+  // Only the faults that have an ending event can be written as steps.
+  const kinds = run.nemesis.map(kindOfNemesis);
+  const convertsNemeses = kinds.every((kind) => kind?.end !== undefined);
   const isConstant = run.latencyDist === "constant";
   const latencies = journeys
     .flatMap(({ sentAt, arrivals }) => arrivals.map((time) => time - sentAt));
@@ -96,7 +98,7 @@ export function explicitRuns(
     const isImplied = (loss: Loss) =>
       hasCuts &&
       (loss === "undelivered" ||
-        loss === "cut off" && !run.nemesis.includes("one-way"));
+        loss === "cut off" && !kinds.some((kind) => kind?.step === "drop"));
     const steps = [
       ...faults.filter((step) => hasCuts || !("link" in step)),
       ...journeys.flatMap((journey) =>
@@ -108,8 +110,7 @@ export function explicitRuns(
       latencyMs,
       latencyDist: "constant",
       delivery: isConstant && hasCuts ? run.delivery : "independent",
-      pLoss: 0,
-      pDuplicate: 0,
+      ...defaultsOf(FAULT_ROWS.filter(({ fault }) => fault.step)),
       ...usesSeqKv && { freshReads: true },
       ...convertsNemeses && {
         nemesis: [],
@@ -214,7 +215,8 @@ function nemesisSteps(
   for (const { process, f, value, time, byHand, why, kind } of history) {
     if (process !== NEMESIS || byHand === true || why !== undefined) continue;
     const at = time / 1e6;
-    if (f === "start-partition" && isObject(value)) {
+    const step = (kindBegunBy({ f }) ?? kindEndedBy({ f }))?.step;
+    if (step === "cut" && isObject(value)) {
       const isCut = (a: string, b: string) =>
         Array.isArray(value[a]) && value[a].includes(b);
       cuts = nodeIds.flatMap((a, i) =>
@@ -222,7 +224,7 @@ function nemesisSteps(
           .map((b) => [a, b] as const)
       );
       for (const link of cuts) steps.push({ at, do: "cut", link });
-    } else if (f === "stop-partition") {
+    } else if (step === "cut") {
       for (const link of cuts) steps.push({ at, do: "heal", link });
     } else if (
       f === "kill" || f === "start" || f === "pause" || f === "resume"

@@ -5,19 +5,13 @@
  * @module
  */
 import { type FaultStep, MAX_HOLD, nodesOf } from "@glomers/cluster/faults";
+import { kindOfStep, SCRIPTED_KINDS } from "@glomers/checkers/run";
 
 type Steps = readonly FaultStep[];
 
-/** The action that ends each lasting fault. */
-const ENDINGS: Partial<Record<FaultStep["do"], FaultStep["do"]>> = {
-  kill: "start",
-  pause: "resume",
-  cut: "heal",
-};
-
 /** Checks whether a step ends a fault. */
 export const isEnding = (step: FaultStep): boolean =>
-  Object.values(ENDINGS).includes(step.do);
+  SCRIPTED_KINDS.some(({ end }) => end === step.do);
 
 /** The number of other late messages to which a fault's time is offered. */
 const NEIGHBORS = 2;
@@ -26,9 +20,10 @@ const targetOf = (step: FaultStep): string => `${nodesOf(step).toSorted()}`;
 
 /** Returns the step that ends a lasting fault, if the script has one. */
 export function endOf(fault: FaultStep, steps: Steps): FaultStep | undefined {
-  const ending = ENDINGS[fault.do];
-  return ending &&
-    steps.slice(steps.indexOf(fault)).find((step) =>
+  const ending = kindOfStep(fault)?.end;
+  return ending === undefined
+    ? undefined
+    : steps.slice(steps.indexOf(fault)).find((step) =>
       step.do === ending && targetOf(step) === targetOf(fault)
     );
 }

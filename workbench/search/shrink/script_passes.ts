@@ -5,7 +5,12 @@
  * @module
  */
 import { type FaultStep } from "@glomers/cluster/faults";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import {
+  defaultsOf,
+  FAULT_ROWS,
+  type SimulatedRun,
+  standingFaultsOf,
+} from "@glomers/cluster/options";
 import { runOne } from "../seeds.ts";
 import {
   explicitRuns,
@@ -30,6 +35,7 @@ import {
   withPartitions,
 } from "./step_groups.ts";
 import { faultsOfKind, FEW, matched, STEPS, sweep } from "./sweep.ts";
+import { kindOfNemesis } from "@glomers/checkers/run";
 
 /**
  * The number of operations above which some are removed before the faults. Other
@@ -46,11 +52,9 @@ const FEW_STEPS = 6;
 
 /** A setting that makes the environment more orderly. */
 const SIMPLIFICATIONS: readonly Partial<SimulatedRun>[] = [
-  { pLoss: 0 },
-  { pDuplicate: 0 },
-  { clockSkewMs: 0 },
-  { pCorrupt: 0 },
-  { wipe: false },
+  ...FAULT_ROWS.filter(({ role }) => role === "claim").map((row) =>
+    defaultsOf([row])
+  ),
   { latencyDist: "constant" },
 ];
 
@@ -121,7 +125,9 @@ export const mergeBursts: Pass = async (shrinker) => {
   const { original } = shrinker;
   const run = original.faultPlan ? withScript(original) : original.run;
   // A program need not tolerate loss unless the original run had some.
-  const hadLoss = run.pLoss > 0 || run.nemesis.includes("partition") ||
+  const hadLoss =
+    standingFaultsOf(run).some(({ fault }) => fault.step === "drop") ||
+    run.nemesis.some((name) => kindOfNemesis(name)?.step === "cut") ||
     stepsOf(run).some((step) => step.do === "cut" || step.do === "drop");
   while (hadLoss && stepsOf(shrinker.run).length > FEW_STEPS) {
     const scripts = withPartitions(stepsOf(shrinker.run), shrinker.run);

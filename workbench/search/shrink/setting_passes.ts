@@ -6,6 +6,7 @@
  */
 import { nodesOf } from "@glomers/cluster/faults";
 import {
+  CALM_VALUES,
   minNodeCount,
   numberedNodeIds,
   type SimulatedRun,
@@ -170,9 +171,7 @@ export const removeNodes: Pass = async (shrinker) => {
 export const calmNetwork: Pass = (shrinker) => {
   const calm = shrinker.changed({
     latencyDist: "constant",
-    pLoss: 0,
-    pDuplicate: 0,
-    clockSkewMs: 0,
+    ...CALM_VALUES,
     nemesis: [],
   });
   return reseed(shrinker, [calm]);
@@ -192,17 +191,15 @@ export const removeBatches: Pass = async (shrinker) => {
   if (shrinker.run.keepOps === undefined) await reseed(shrinker, [unbatched]);
 };
 
-const CALM_SETTINGS = [
-  ["pDuplicate", 0],
-  ["pLoss", 0],
-  ["pCrash", 0],
-  ["clockSkewMs", 0],
-  ["latencyDist", "constant"],
-] as const;
+const CALM_SETTINGS = Object.entries({
+  ...CALM_VALUES,
+  pCrash: 0,
+  latencyDist: "constant",
+});
 
 export const removeKindsOfFault: Pass = async (shrinker) => {
   for (const [name, calm] of CALM_SETTINGS) {
-    if (shrinker.run[name] !== calm) {
+    if (shrinker.run[name as keyof SimulatedRun] !== calm) {
       await tryChange(shrinker, { [name]: calm });
     }
   }

@@ -6,7 +6,6 @@
  */
 export { VIEWER_STYLE_SHEETS } from "../report/style_sheets.ts";
 export {
-  describeConstantFaults,
   describeExcusedLosses,
   factsOf,
   headlineWithoutFindings,

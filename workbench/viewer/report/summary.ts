@@ -259,35 +259,6 @@ export function describeConditions(
       injected.filter(({ kind, byHand }) => kind === "other" && !byHand)
         .map(({ f }) => f),
     ),
-    ...describeConstantFaults({
-      pLoss: Number(setting.get("p-loss")),
-      pDuplicate: Number(setting.get("p-duplicate")),
-      clockSkewMs: Number(setting.get("clock-skew")),
-    }),
+    ...settings.flatMap(({ fault }) => fault ?? []),
   ].join(", ");
-}
-
-/** The settings of the faults that last for a whole run. */
-interface ConstantFaults {
-  readonly pLoss?: number;
-  readonly pDuplicate?: number;
-  readonly clockSkewMs?: number;
-}
-
-/** Names the faults that last for a whole run, such as `2% message loss`. */
-export function describeConstantFaults(
-  { pLoss = 0, pDuplicate = 0, clockSkewMs = 0 }: ConstantFaults,
-): string[] {
-  return [
-    ...pLoss > 0 ? [`${percent(pLoss)} message loss`] : [],
-    ...pDuplicate > 0 ? [`${percent(pDuplicate)} message duplication`] : [],
-    ...clockSkewMs > 0 ? ["clock skew"] : [],
-  ];
-}
-
-function percent(probability: number): string {
-  return probability.toLocaleString("en", {
-    style: "percent",
-    maximumSignificantDigits: 4,
-  });
 }

@@ -118,6 +118,14 @@ const FATES: Readonly<Record<string, readonly [string, number, number]>> = {
 };
 
 export const FAULT_RULES: readonly SentenceRule[] = [
+  [/^The fault “.+” affected (.+) until (.+)$/, (statement, nodes, until) => {
+    const { events, entry } = statement;
+    const values = JSON.stringify(events.map(({ value }) => value));
+    return events.every(isFault) && isAt(statement, timeOf(events[0])) &&
+      isTime(until, entry.until === undefined ? Infinity : timeOf(events[1])) &&
+      (nodes === "the cluster" ||
+        itemsOf(nodes).every((node) => values.includes(`"${node}"`)));
+  }],
   [
     /^(\w+) was paused until (.+)$/,
     (statement, node, until) =>

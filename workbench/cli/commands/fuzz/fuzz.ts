@@ -74,6 +74,7 @@ async function fuzzCommand(
     ),
     ...idleOptionNotes(base, {
       files: host === "wasi",
+      python: base.host === "python",
       latency: !given.space.fixed.includes("latencyMs"),
       kills: exhaustive !== undefined && exhaustive.bounds.kills > 0,
     }),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describeMissingFaults } from "@glomers/checkers/run";
+import { describeMissingFaults, mayHaveEffect } from "@glomers/checkers/run";
 import {
   fuzz,
   isFailure,
@@ -145,7 +145,10 @@ function summarize(
   { outcomes, notes: savedNotes }: SavedResults,
 ): Discovery {
   const notes = [...savedNotes, ...skipped];
-  if (base.disk && !base.nemesis.includes("kill")) {
+  if (
+    base.disk &&
+    !base.nemesis.some((name) => mayHaveEffect(name, "stops-nodes"))
+  ) {
     notes.push(
       "No node was killed, so durability was not tested. Add --nemesis kill.",
     );

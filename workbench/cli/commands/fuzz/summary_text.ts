@@ -13,21 +13,11 @@ import {
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
 import { row } from "../../terminal/summary.ts";
+import { SCRIPTED_KINDS } from "@glomers/checkers/run";
 
 /** Formats a count with thousands separators and its noun: `1,200 runs`. */
 export const countOf = (count: number, noun: string): string =>
   counted(count, noun, count.toLocaleString("en"));
-
-/** The steps that begin a fault, with their nouns. */
-const faultNouns = [
-  ["kill", "kill"],
-  ["pause", "pause"],
-  ["cut", "cut link"],
-  ["remove-member", "removal request"],
-  ["delay", "delayed message"],
-  ["drop", "dropped message"],
-  ["duplicate", "duplicated message"],
-] as const;
 
 function formatRange([min, max]: Range = [0, 0]): string {
   return min === max ? `${min}` : `${min} to ${max}`;
@@ -56,12 +46,21 @@ export function formatTotals(
   totals: Totals,
   checksLiveness: boolean,
 ): string[] {
-  const { runs, validRuns, failedRuns, ranges, steps, otherFaults } = totals;
+  const { runs, validRuns, failedRuns, ranges, runsWith } = totals;
+  const steps: Partial<Record<string, number>> = totals.steps;
   const faults = [
-    ...faultNouns.flatMap(([kind, noun]) =>
-      steps[kind] ? countOf(steps[kind], noun) : []
+    // A node may refuse a removal, so only the requests are known here.
+    ...SCRIPTED_KINDS.flatMap(({ step, noun, effect }) =>
+      steps[step]
+        ? countOf(
+          steps[step],
+          effect === "removes-members" ? "removal request" : noun,
+        )
+        : []
     ),
-    ...otherFaults > 0 ? [countOf(otherFaults, "one-way or custom fault")] : [],
+    ...Object.entries(runsWith).map(([name, count]) =>
+      `${name} in ${countOf(count, "run")}`
+    ),
   ];
   const format = (count: number) => count.toLocaleString("en");
   const inconclusive = runs - validRuns - failedRuns;

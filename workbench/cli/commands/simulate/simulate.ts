@@ -116,7 +116,10 @@ export async function simulateCommand(
       args,
       unused.map((name) => [name, "it requires --shrink"]),
     ),
-    ...idleOptionNotes(options, { files: host === "wasi" }),
+    ...idleOptionNotes(options, {
+      files: host === "wasi",
+      python: options.host === "python",
+    }),
   ];
   for (const note of notes) warn(note);
   try {

@@ -229,7 +229,15 @@ function notesOnVaried(
   typed: Arguments,
   runs: readonly SimulatedRun[],
 ): string[] {
-  const idle = Map.groupBy(runs.flatMap((run) => idleOptionNotes(run)), String);
+  const idle = Map.groupBy(
+    runs.flatMap((run) =>
+      idleOptionNotes(run, {
+        files: run.program.endsWith(".wasm"),
+        python: run.isExecutable,
+      })
+    ),
+    String,
+  );
   const notes = [...idle].filter(([note, { length }]) =>
     length === runs.length ||
     varied.some(({ name }) => note.startsWith(`--${name} `))

@@ -20,6 +20,7 @@ import { displayPath, withScriptName } from "./files.ts";
 import { checkNames, DEFAULT_NODES, numberedNodeIds } from "./node_names.ts";
 import { nodeFlags, program, workload } from "./tables.ts";
 import { ignoredBy, withWorkload } from "./workload_flags.ts";
+import { checkCombination } from "../requirements.ts";
 
 /** The flags that define a simulated run. */
 const flags = {
@@ -79,24 +80,7 @@ export function runOptions(given: Arguments): RunOptions {
     ? DEFAULT_NODES
     : named;
   checkNames(nodeIds);
-  if (settings.wipe && !settings.disk) {
-    throw new UsageError("--wipe-on-kill requires --disk");
-  }
-  if (settings.orderedLinks && settings.pDuplicate > 0) {
-    throw new UsageError(
-      "--ordered-links never duplicates a message; remove --p-duplicate",
-    );
-  }
-  if (settings.receiveIntervalMs > 0 && settings.schedule !== undefined) {
-    throw new UsageError(
-      "--receive-interval cannot be combined with --schedule, whose steps deliver one message each",
-    );
-  }
-  if (settings.orderedLinks && settings.schedule !== undefined) {
-    throw new UsageError(
-      "--schedule sets the order of messages itself; remove --ordered-links",
-    );
-  }
+  checkCombination(settings);
   const { faultScript } = settings;
   if (faultScript !== undefined) {
     const { file, steps } = faultScript;

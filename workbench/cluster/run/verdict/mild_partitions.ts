@@ -7,6 +7,7 @@
 import {
   type FaultPeriod,
   faultPeriods,
+  kindBegunBy,
   unheardBy,
 } from "@glomers/checkers/run";
 import { type History, NEMESIS } from "@glomers/checkers/history";
@@ -27,7 +28,7 @@ export function weakPartitionNotes(
   const mild = mildPartitionNotes(history, options);
   if (mild.length > 0 || journal.hasCutOff) return mild;
   const hasPartition = history.some(({ process, f }) =>
-    process === NEMESIS && ["start-partition", "start-one-way"].includes(f)
+    process === NEMESIS && kindBegunBy({ f })?.effect === "blocks-links"
   );
   if (!hasPartition) return [];
   return [

@@ -17,6 +17,8 @@ import { withNodes } from "../../run/sweep.ts";
 import { latencies, type SimulatedRun } from "@glomers/cluster/options";
 import { faults } from "@glomers/cluster/faults";
 import { Field } from "../field.tsx";
+import { capital } from "@glomers/common";
+import { describeFaultKinds } from "../../run/run_summary.ts";
 
 type Change = (change: Partial<SimulatedRun>) => void;
 
@@ -137,7 +139,7 @@ export function Controls({ run, text, change, replace }: Props) {
         {faults.map((kind) => (
           <div key={kind} class="field" data-flag="nemesis">
             <label class="label" for={`nemesis-${kind}`}>
-              {faultLabels[kind] ?? kind}
+              {capital(describeFaultKinds([kind]))}
             </label>
             <input
               id={`nemesis-${kind}`}
@@ -235,15 +237,6 @@ export function Controls({ run, text, change, replace }: Props) {
     </form>
   );
 }
-
-/** The label of each fault kind. */
-const faultLabels: Readonly<Record<string, string>> = {
-  partition: "Network partitions",
-  kill: "Node kills",
-  pause: "Node pauses",
-  "one-way": "One-way partitions",
-  membership: "Membership changes",
-};
 
 /** Returns the next seed: `a/1` follows `a`, and `a/2` follows `a/1`. */
 export function nextSeed(seed: string): string {

@@ -17,6 +17,7 @@ import {
   type OptionRow,
   rowsWithRole,
   type SimulatedRun,
+  standingFaultsOf,
   valuesOf,
   withAbsentOptions,
 } from "@glomers/cluster/options";
@@ -31,6 +32,7 @@ import { MAX_LATENCY } from "../swarm.ts";
 import { canDraw } from "../variations.ts";
 import { type SavedFailure, type SavedSettings } from "./format.ts";
 import { CHECK_ROWS, SETTING_ROWS, unrecordedIn } from "./options.ts";
+import { kindOfNemesis } from "@glomers/checkers/run";
 
 /** The runs of a saved failure that a search may try. */
 export interface RestoredFailure {
@@ -189,10 +191,19 @@ function needsOf(
   const { fixed, variations } = space;
   const base = withFuzzDefaults(space);
   const steps = run.faultScript?.steps ?? [];
+  // A file records the claimed rates of loss and duplication. Any other standing
+  // fault of this search permits the steps that may have replaced it.
+  const implied: readonly unknown[] = standingFaultsOf({
+    ...base,
+    pLoss: 0,
+    pDuplicate: 0,
+  }).map(({ fault }) => fault.step);
   const kinds = new Set([
     ...faultPlan?.kinds ?? [],
     ...run.nemesis,
-    ...steps.flatMap((step) => kindsOf(step, saved)),
+    ...steps.flatMap((step) => kindsOf(step, saved)).filter((kind) =>
+      !implied.includes(kind)
+    ),
   ]);
   const needs: string[] = [];
   const limit = (flag: string, highest: number, ...used: number[]): void => {
@@ -285,7 +296,7 @@ function kindsOf(
     case "drop": {
       // Shrinking may have replaced a partition with the messages that it dropped.
       const partitions = claimedNemeses.filter((name) =>
-        name === "partition" || name === "one-way"
+        kindOfNemesis(name)?.effect === "blocks-links"
       );
       return claimedLoss === 0 && partitions.length > 0
         ? partitions
