@@ -21,7 +21,7 @@ export {
   targetsOf,
   testArguments,
   timeLimit,
-} from "../workloads/challenges.ts";
+} from "../options/challenges.ts";
 export { workloadSpecs } from "../workloads/mod.ts";
 export {
   best,

@@ -27,4 +27,4 @@ export {
   type SeedResult,
   type StageResult,
 } from "../exercises/stage_result.ts";
-export { withWorstCase } from "../exercises/worst_case.ts";
+export { withWorstCase } from "../fuzz/worst_case.ts";

@@ -21,7 +21,7 @@ import {
 } from "../fuzz/search_space.ts";
 import { drawJob } from "../fuzz/swarm.ts";
 import { type SeedJob } from "../verdict.ts";
-import { withWorstCase } from "./worst_case.ts";
+import { withWorstCase } from "../fuzz/worst_case.ts";
 
 /** The number of runs that are the extremes of the claims. */
 export const EXTREMES = 3;

@@ -10,7 +10,7 @@ import {
   type MaelstromVerdict,
   type Validity,
 } from "@glomers/checkers/history";
-import { type RunOptions } from "../options/run_options.ts";
+import { type RunOptions } from "./run_options.ts";
 
 /** fly.io's performance targets. Each figure must stay below its target. */
 export interface Targets {
