@@ -120,6 +120,12 @@ export interface CheckResult {
    */
   readonly figures?: Readonly<Record<string, string>>;
   /**
+   * How often each optional check applied, keyed by the flag that requests it.
+   *
+   * @internal
+   */
+  readonly applied?: Readonly<Record<string, number>>;
+  /**
    * One paragraph for each problem, most important first, that names the
    * operations involved. It is empty if the history is valid.
    */
@@ -163,7 +169,7 @@ export function combine(...results: readonly CheckResult[]): CheckResult {
     if (merged[field] === undefined) continue;
     Object.assign(merged, { [field]: collect<unknown>((part) => part[field]) });
   }
-  for (const field of ["forms", "figures"] as const) {
+  for (const field of ["forms", "figures", "applied"] as const) {
     if (merged[field] === undefined) continue;
     merged[field] = Object.assign({}, ...results.map((part) => part[field]));
   }
@@ -301,6 +307,7 @@ const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
   "stories",
   "forms",
   "figures",
+  "applied",
 ]);
 
 /** Returns a result as it is stored, with its details at the top level. */

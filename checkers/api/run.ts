@@ -15,7 +15,6 @@ export {
 export {
   countFaults,
   describeFaults,
-  describeMissingFaults,
   effectiveFaults,
   exitReasonOf,
   type FaultPeriod,
@@ -52,3 +51,12 @@ export {
   mayHaveEffect,
   SCRIPTED_KINDS,
 } from "../run/fault_kinds.ts";
+export {
+  addApplied,
+  type AppliedChecks,
+  caveatsOf,
+  describeApplied,
+  describeMissingFaults,
+  type Exercised,
+  formatCaveats,
+} from "../run/caveats.ts";

@@ -155,9 +155,13 @@ export function checkCounter(
     forms: { errors: "list", finalReads: "list", acceptable: "list" },
   };
   const bounded = withBoundsCheck(result, history, initial, new Set(errors));
-  const pair = checkConvergence &&
-    findDivergence(reads, indeterminateCount > 0);
-  return pair ? withDivergence(bounded, pair) : bounded;
+  if (!checkConvergence) return bounded;
+  const compared = pairsToCompare(reads, indeterminateCount > 0);
+  const pair = compared.find(disagree);
+  return {
+    ...pair ? withDivergence(bounded, pair) : bounded,
+    applied: { "check-convergence": compared.length },
+  };
 }
 
 function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
@@ -209,25 +213,24 @@ function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
     : say`The final count is ${count}, which is not one of the possible sums`;
 }
 
+const disagree = ([a, b]: readonly Op[]): boolean =>
+  stringifyJson(a.value) !== stringifyJson(b.value);
+
 /**
- * Finds two final reads from the same round that differ. An indeterminate add
+ * Pairs the final reads of one round that must be equal. An indeterminate add
  * may take effect during the first round of final reads, so if the history has
  * such an add, only the reads of the second round are compared.
  */
-function findDivergence(
+function pairsToCompare(
   reads: readonly Op[],
   hasUnknown: boolean,
-): [Op, Op] | undefined {
-  for (const isAgain of hasUnknown ? [true] : [false, true]) {
+): [Op, Op][] {
+  return (hasUnknown ? [true] : [false, true]).flatMap((isAgain) => {
     const [first, ...others] = reads.filter(({ again }) =>
       (again === true) === isAgain
     );
-    const other = others.find(({ value }) =>
-      stringifyJson(value) !== stringifyJson(first.value)
-    );
-    if (other) return [first, other];
-  }
-  return undefined;
+    return others.map((other): [Op, Op] => [first, other]);
+  });
 }
 
 /**
@@ -242,7 +245,7 @@ export function mayHavePendingAdds(history: History): boolean {
   const hasUnknown = pairs(history).some(({ invoke, complete }) =>
     invoke.f === "add" && complete?.type !== "ok" && complete?.type !== "fail"
   );
-  return hasUnknown && findDivergence(reads, false) !== undefined;
+  return hasUnknown && pairsToCompare(reads, false).some(disagree);
 }
 
 /**

@@ -108,7 +108,7 @@ function check(
   const late = findMissing(logs, format, describer, anomalies);
   findMissingAtNodes(logs, format, describer, anomalies);
   const pollsAreIncomplete = findDisorder(logs, format, describer, anomalies);
-  findCommitAnomalies(
+  const compared = findCommitAnomalies(
     logs,
     format,
     anomalies,
@@ -149,6 +149,13 @@ function check(
           ],
         },
       }),
+    ...(checkConvergence || options.sharedCommits) &&
+      {
+        applied: {
+          ...checkConvergence && { "check-convergence": compared },
+          ...options.sharedCommits && { "shared-commits": compared },
+        },
+      },
     anomalies: [],
     evidence: [],
     details: {

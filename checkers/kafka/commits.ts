@@ -56,13 +56,15 @@ interface Known {
   readonly here: ReadonlyMap<string, Commit>;
 }
 
+/** @returns the number of reported offsets that were compared with a due commit */
 export function findCommitAnomalies(
   logs: Logs,
   format: Formatter,
   anomalies: Anomalies,
   checkConvergence: boolean,
   sharedCommits: boolean,
-): void {
+): number {
+  let compared = 0;
   const asked: Commits = [];
   // The lowest offset that any client tried to commit, for each key.
   const lowest: Integer[] = [];
@@ -104,6 +106,7 @@ export function findCommitAnomalies(
       }
     }
   }
+  return compared;
 
   function raise(
     commits: Commits,
@@ -190,6 +193,7 @@ export function findCommitAnomalies(
       const due = dueOf(call, number);
       const earlier = before?.acknowledged.get(key);
       const mine = before?.here.get(key);
+      if (due || checkConvergence && mine) compared++;
       if (due && due[1] > offset) {
         const [commit, least] = due;
         anomalies.add("lost-commit", () => ({

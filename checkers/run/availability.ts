@@ -32,6 +32,7 @@ export function checkAvailability(
     `but ${required === "total" ? "all" : `${100 * minimum}%`} must succeed`;
   return {
     valid,
+    ...required !== undefined && { applied: { availability: invoked } },
     details: { okFraction },
     forms: { okFraction: "float" },
     ...reported(

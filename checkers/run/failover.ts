@@ -75,18 +75,19 @@ function effectPeriods(history: History): FaultPeriod[] {
   );
 }
 
-/** A partition during which the majority served no request after the limit. */
-interface Outage {
+/** A partition whose requests show whether the majority served after the limit. */
+interface Trial {
+  readonly hasServed: boolean;
   readonly begin: Op;
   readonly majority: readonly string[];
   readonly requests: readonly Required<Pair>[];
 }
 
-function findOutages(
+function findTrials(
   history: History,
   nodes: readonly string[],
   within: number,
-): Outage[] {
+): Trial[] {
   const periods = effectPeriods(history);
   const operations = pairs(history);
   return periods.flatMap((period) => {
@@ -103,9 +104,10 @@ function findOutages(
         complete.time < end;
       return isRelevant ? [{ invoke, complete }] : [];
     });
-    const isOutage = requests.length >= MIN_REQUESTS &&
-      !requests.some(({ complete }) => isServed(complete));
-    return isOutage ? [{ begin, majority, requests }] : [];
+    const hasServed = requests.some(({ complete }) => isServed(complete));
+    return hasServed || requests.length >= MIN_REQUESTS
+      ? [{ begin, majority, requests, hasServed }]
+      : [];
   });
 }
 
@@ -120,9 +122,13 @@ export function checkFailover(
   nodes: readonly string[],
   within: number | undefined,
 ): CheckResult {
-  const validResult: CheckResult = { valid: true };
-  if (within === undefined) return validResult;
-  const outages = findOutages(history, nodes, within);
+  if (within === undefined) return { valid: true };
+  const trials = findTrials(history, nodes, within);
+  const validResult: CheckResult = {
+    valid: true,
+    applied: { "failover-within": trials.length },
+  };
+  const outages = trials.filter(({ hasServed }) => !hasServed);
   if (outages.length === 0) return validResult;
 
   const [{ begin, majority, requests }] = outages;

@@ -406,11 +406,3 @@ function list(names: readonly string[]): string {
       names.length - maxNames
     } more`;
 }
-
-/** Returns a clause such as "no partition, kill or pause fault happened". */
-export function describeMissingFaults(kinds: readonly string[]): string {
-  // A custom nemesis is named by its path.
-  const names = kinds.map((kind) => kind.replace(/.*[\\/]/, ""));
-  const choices = new Intl.ListFormat("en-GB", { type: "disjunction" });
-  return `no ${choices.format(names)} fault happened`;
-}

@@ -189,14 +189,20 @@ export function checkRecovery(
   within: number | undefined,
   neverOk?: readonly string[],
 ): CheckResult {
-  const validResult: CheckResult = { valid: true };
+  const passed = (count: number): CheckResult => ({
+    valid: true,
+    ...within !== undefined && { applied: { "recovers-within": count } },
+  });
   const aftermath = aftermathOf(history, neverOk);
-  if (aftermath === undefined) return validResult;
+  if (aftermath === undefined) return passed(0);
   const { since, recoveries } = aftermath;
   const isLong = (from: Op, to: Op | undefined) =>
     to !== undefined && to.time - from.time > (within ?? DEFAULT_LIMIT) * 1e9;
   const stuck = recoveries.filter(({ served, last }) =>
     served === undefined && isLong(since, last)
+  );
+  const validResult = passed(
+    stuck.length + recoveries.filter(({ served }) => served).length,
   );
   if (within === undefined) {
     // Skip operation types that never succeeded in the whole run, because
@@ -227,7 +233,9 @@ export function checkRecovery(
       description: describeLate(since, late),
     },
   ].filter(({ affected }) => affected.length > 0);
-  if (violations.length === 0) return checkReadable(history, since, within);
+  if (violations.length === 0) {
+    return { ...validResult, ...checkReadable(history, since, within) };
+  }
   return violations.reduce((result, violation) => {
     const { type, affected, predicate, description } = violation;
     const details = [

@@ -87,12 +87,14 @@ export function checkSetSessions(
   add: "broadcast" | "add",
 ): CheckResult {
   const found: Violation[] = [];
+  let reads = 0;
   /** The event at which the session first added or read each element. */
   const begin = () => new Map<string, Op>();
   eachInSession(history, begin, (op, known) => {
     if (op.f === add) known.getOrInsert(stringifyJson(op.value), op);
     const values = op.value ?? [];
     if (op.f !== "read" || !Array.isArray(values)) return;
+    if (known.size > 0) reads++;
     const shown = new Set(values.map((value) => stringifyJson(value)));
     const missed = [...known].filter(([element]) => !shown.has(element));
     for (const element of shown) known.getOrInsert(element, op);
@@ -117,7 +119,7 @@ export function checkSetSessions(
     };
     found.push({ read: op, describe });
   });
-  return resultOf(found);
+  return resultOf(found, reads);
 }
 
 interface CounterSession {
@@ -135,6 +137,7 @@ interface CounterSession {
  */
 export function checkCounterSessions(history: History): CheckResult {
   const found: Violation[] = [];
+  let reads = 0;
   let positive = 0n;
   let negative = 0n;
   eachInSession<CounterSession>(
@@ -149,6 +152,7 @@ export function checkCounterSessions(history: History): CheckResult {
         return;
       }
       if (op.f !== "read") return;
+      reads++;
       const { own, ownNegative, last } = session;
       const least = own + negative - ownNegative;
       const most = own + positive - (own - ownNegative);
@@ -192,13 +196,18 @@ export function checkCounterSessions(history: History): CheckResult {
       else positive += BigInt(value);
     },
   );
-  return resultOf(found);
+  return resultOf(found, reads);
 }
 
-function resultOf(found: readonly Violation[]): CheckResult {
+/** @param reads the number of reads that their sessions constrained */
+function resultOf(found: readonly Violation[], reads: number): CheckResult {
   const drafts = found.slice(0, MAX_FINDINGS).map(({ describe }) => describe());
   return withStricterFindings(
-    { valid: true, details: { sessionErrorCount: found.length } },
+    {
+      valid: true,
+      details: { sessionErrorCount: found.length },
+      applied: { "check-sessions": reads },
+    },
     "session guarantees",
     {
       type: "session",

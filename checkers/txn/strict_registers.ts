@@ -98,12 +98,17 @@ function* dirtyWrites(reader: Op, writers: Writers): Generator<Violation> {
  */
 export function checkStrictRegisters(
   history: History,
-  result: CheckResult,
+  checked: CheckResult,
 ): CheckResult {
   // The other checkers describe a failure in more detail.
-  if (result.valid === false) return result;
+  if (checked.valid === false) return checked;
+  const committed = history.filter(isCommitted);
+  const result = {
+    ...checked,
+    applied: { ...checked.applied, "strict-registers": committed.length },
+  };
   const writers = writersIn(history);
-  const [violation] = history.values().filter(isCommitted).flatMap((reader) => [
+  const [violation] = committed.values().flatMap((reader) => [
     ...wrongReads(reader, writers),
     ...reader.final ? dirtyWrites(reader, writers) : [],
   ]);

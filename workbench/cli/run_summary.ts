@@ -29,6 +29,7 @@ export function summarizeRun(
     seed: result.seed,
     operations: result.operations,
     faults: result.faultCounts,
+    appliedChecks: result.appliedChecks,
     missingFaults: result.missingFaults,
     messagesPerOperation: result.net.servers.msgsPerOp,
     latency: { median: result.latencies["0.5"], max: result.latencies["1"] },

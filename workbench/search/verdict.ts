@@ -4,7 +4,11 @@
  *
  * @module
  */
-import { countUncaught, type UncaughtCount } from "@glomers/checkers/run";
+import {
+  countUncaught,
+  type Exercised,
+  type UncaughtCount,
+} from "@glomers/checkers/run";
 import { basename } from "pathe";
 import { type Finding, reported, textDraft } from "@glomers/checkers/findings";
 import {
@@ -82,7 +86,7 @@ export interface SeedJob extends PortableJob {
 }
 
 /** A summary of a run's result. */
-export interface Verdict extends UncaughtCount {
+export interface Verdict extends UncaughtCount, Exercised {
   readonly valid: Validity;
   /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
@@ -137,8 +141,6 @@ export interface Verdict extends UncaughtCount {
   readonly citedOperations?: readonly number[];
   /** The number of faults that were injected. */
   readonly faults: number;
-  /** The requested nemeses that had no effect, if there are any. */
-  readonly missingFaults?: readonly string[];
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes?: readonly string[];
   /** The effects of the fault script, if it has any steps. */
@@ -226,6 +228,7 @@ export function verdictOf(run: Simulation): Verdict {
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,
     faults: run.faults,
+    ...run.appliedChecks && { appliedChecks: run.appliedChecks },
     ...run.missingFaults && { missingFaults: run.missingFaults },
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },

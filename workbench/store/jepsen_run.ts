@@ -206,8 +206,6 @@ function settingsIn(
     latencyMs: Number(flag("--latency", "0")),
     nemesis: nemesis === "" ? [] : nemesis.split(","),
     own: { consistencyModels: flag("--consistency-models", "") },
-    pLoss: 0,
-    pDuplicate: 0,
   };
 }
 

@@ -34,7 +34,7 @@ import {
 } from "@glomers/cluster";
 import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
-import { describeMissingFaults } from "@glomers/checkers/run";
+import { type Exercised, formatCaveats } from "@glomers/checkers/run";
 import { type FaultScript } from "@glomers/cluster/faults";
 import {
   type RunOptions,
@@ -208,15 +208,10 @@ export function settingsOf(options: RunOptions): Setting[] {
 
 /** Returns a report's notes, including the remark in a valid verdict's line. */
 export function reportNotes(
-  { valid, notes, missingFaults }: Pick<
-    TestResult,
-    "valid" | "notes" | "missingFaults"
-  >,
+  result: Pick<TestResult, "valid" | "notes"> & Exercised,
 ): string[] {
-  const remarks = valid === true && missingFaults
-    ? [`The run is valid, but ${describeMissingFaults(missingFaults)}.`]
-    : [];
-  return [...remarks, ...notes];
+  const caveats = result.valid === true && formatCaveats(result);
+  return [...caveats ? [`The run is valid${caveats}.`] : [], ...result.notes];
 }
 
 /**

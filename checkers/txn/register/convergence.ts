@@ -83,11 +83,13 @@ export function checkConvergence(history: History): CheckResult {
     valid: true,
     ignores: ["whether the nodes converge"],
   };
+  const applied = { "check-convergence": Math.max(0, first.readCount - 1) };
   const isTooFew = first.readCount < 2 ||
     second.eventCount > 0 && second.readCount < 2;
   if (isTooFew && divergent.size === 0) {
     return {
       valid: "unknown",
+      applied,
       asMaelstrom,
       ...elleFields(["too-few-final-reads"]),
       ...reported([
@@ -108,7 +110,7 @@ export function checkConvergence(history: History): CheckResult {
         .flatMap(({ found }) => found.get(key) ?? [])
         .find(({ value }) => isEmptyValue(value)),
   );
-  if (divergent.size + forgotten.length === 0) return { valid: true };
+  if (divergent.size + forgotten.length === 0) return { valid: true, applied };
   const divergence = anomalyOf(
     "divergence",
     "the nodes did not converge after the faults had ended",
@@ -124,6 +126,7 @@ export function checkConvergence(history: History): CheckResult {
   );
   return {
     valid: false,
+    applied,
     asMaelstrom,
     ...elleFields([...divergence, ...losses].map(({ type }) => type), {
       divergentKeyCount: divergent.size,

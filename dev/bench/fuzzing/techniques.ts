@@ -17,7 +17,7 @@ for (const protocol of protocols) {
     const table: Record<string, { failures: number; ms: number }> = {};
     let previous = 0;
     for await (const { job, verdict, seconds } of results) {
-      const technique = verdict.adversary?.scenario ?? job.faultPlan.focus;
+      const technique = verdict.adversary?.scenario ?? job.faultPlan?.focus;
       const row = table[technique ?? "ordinary"] ??= { failures: 0, ms: 0 };
       if (isFailure(verdict)) row.failures++;
       row.ms += Math.round(1000 * (seconds - previous));

@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { countUncaught, withUncaught } from "@glomers/checkers/run";
+import {
+  countUncaught,
+  describeApplied,
+  withUncaught,
+} from "@glomers/checkers/run";
 import { relative } from "node:path";
 import { formatFindings } from "@glomers/checkers/findings";
 import {
@@ -58,7 +62,7 @@ export function formatRun(
         valid,
         kindsOf(result, explainedTypes),
         result.findings,
-        result.missingFaults,
+        result,
       ),
       countUncaught(result.logged),
     ),
@@ -100,6 +104,7 @@ function figureRows(result: TestResult): string[] {
     ...row("operations", `${operations}${messages}`),
     ...row("traffic", messages && formatTraffic(result.figures)),
     ...row("faults", faultCounts.join(", ")),
+    ...row("checks", describeApplied(result.appliedChecks)),
     ...row("latency", latency),
     ...workloadRows,
   ];

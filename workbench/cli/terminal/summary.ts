@@ -5,7 +5,7 @@
  */
 import { type Finding } from "@glomers/checkers/findings";
 import { type Quantiles, type Validity } from "@glomers/checkers/history";
-import { describeMissingFaults } from "@glomers/checkers/run";
+import { type Exercised, formatCaveats } from "@glomers/checkers/run";
 
 const LABEL_WIDTH = 14;
 
@@ -37,18 +37,16 @@ function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
  *
  * @param kinds the types of anomaly that make the verdict invalid
  * @param findings the findings, which may explain an unknown verdict
- * @param missingFaults the requested nemeses that had no effect
  */
 export function formatVerdictLine(
   valid: Validity,
   kinds: readonly string[],
   findings: readonly Pick<Finding, "type" | "called">[] = [],
-  missingFaults?: readonly string[],
+  exercised: Exercised = {},
 ): string {
-  if (valid === true && missingFaults) {
-    return `Valid, but ${describeMissingFaults(missingFaults)}.`;
+  if (valid === true) {
+    return `Valid${formatCaveats(exercised) || ": all checks passed"}.`;
   }
-  if (valid === true) return "Valid: all checks passed.";
   if (valid === "unknown") {
     return `Unknown: ${whyUnknown(findings)}; see above.`;
   }

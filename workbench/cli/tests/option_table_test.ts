@@ -85,8 +85,7 @@ for (const row of OPTION_ROWS) {
 
     assert.equal(name in fuzzSyntax.flags, OPTION_ROLES[role].isFuzzFlag);
     if (OPTION_ROLES[role].isFuzzFlag) {
-      const expected = row.fuzz?.ignoredBecause ? flag.default : value;
-      assert.deepEqual(parseSearchSpace(words).base[key], expected, "fuzz");
+      assert.deepEqual(parseSearchSpace(words).base[key], value, "fuzz");
     }
   });
 

@@ -11,6 +11,7 @@ import {
   type Validity,
 } from "@glomers/checkers/history";
 import { type RunOptions } from "./run_options.ts";
+import { standingFaultsOf } from "./standing_faults.ts";
 
 /** fly.io's performance targets. Each figure must stay below its target. */
 export interface Targets {
@@ -25,17 +26,17 @@ export interface Targets {
 }
 
 /** The options that identify a run as a particular challenge. */
-export type Settings = Pick<
-  RunOptions,
-  | "workload"
-  | "nodeIds"
-  | "rate"
-  | "latencyMs"
-  | "nemesis"
-  | "pLoss"
-  | "pDuplicate"
-  | "own"
->;
+export type Settings =
+  & Partial<RunOptions>
+  & Pick<
+    RunOptions,
+    | "workload"
+    | "nodeIds"
+    | "rate"
+    | "latencyMs"
+    | "nemesis"
+    | "own"
+  >;
 
 /**
  * The result of a challenge's run, as shown in one row of the results table.
@@ -399,8 +400,10 @@ export function targetsOf(variant: string): Targets | undefined {
  * assumed.
  */
 export function challengesOf(run: Settings): string[] {
-  const { own, pLoss, pDuplicate } = run;
-  if (pLoss > 0 || pDuplicate > 0) return [];
+  const { own } = run;
+  if (standingFaultsOf(run).some(({ fault }) => fault.target === "network")) {
+    return [];
+  }
   return challenges.filter(({ flags }) => {
     const flagValue = (name: string, otherwise = "") =>
       new RegExp(`(?:^| )${name} (\\S+)`).exec(flags)?.[1] ?? otherwise;

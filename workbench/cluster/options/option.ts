@@ -112,8 +112,8 @@ export interface Option<
     readonly default?: NoInfer<T>;
     /** Whether `--exhaustive` refuses the flag. */
     readonly isRandomOnly?: true;
-    /** The reason why a search cannot honor the option. */
-    readonly ignoredBecause?: string;
+    /** Whether only the runs that suit a check have it. */
+    readonly isOccasional?: true;
   };
   /** The value in every simulated run of a stage's strict check. */
   readonly inStages?: NoInfer<T>;

@@ -159,6 +159,7 @@ export const OPTION_TABLE = {
       default: 0,
     })),
     fuzz: {
+      isOccasional: true,
       value: "total",
       help:
         "require every operation to succeed, in runs with a fast network and fast disks",
@@ -333,6 +334,7 @@ export const OPTION_TABLE = {
     })),
     fuzz: {
       isRandomOnly: true,
+      isOccasional: true,
       help:
         "require every node to serve its clients within S seconds of the last " +
         "fault, in runs with a fast network and fast disks",
@@ -351,8 +353,9 @@ export const OPTION_TABLE = {
       default: 5,
     })),
     fuzz: {
-      ignoredBecause:
-        "the faults of fuzz may leave no majority that can serve clients, so check it with simulate",
+      isOccasional: true,
+      help:
+        "require a majority to serve its clients within S seconds, in runs that isolate each node in turn",
     },
   }),
   noServices: option({

@@ -10,7 +10,7 @@ import {
   type Story,
   traitsOf,
 } from "@glomers/checkers/findings";
-import { type LoggedProblem } from "@glomers/checkers/run";
+import { type Exercised, type LoggedProblem } from "@glomers/checkers/run";
 import { type NetStats } from "../network/journal.ts";
 import {
   type AnomalyCounts,
@@ -36,7 +36,7 @@ export const isViolation = (finding: Draft): boolean =>
 export const DATA_RACE = "data-race";
 
 /** The verdict, findings and statistics of a run. */
-export interface TestResult {
+export interface TestResult extends Exercised {
   readonly valid: Validity;
   /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
@@ -60,8 +60,6 @@ export interface TestResult {
   readonly figures?: RunFigures;
   /** Operations invoked by clients. */
   readonly operations: number;
-  /** The requested nemeses that had no effect, if there are any. */
-  readonly missingFaults?: readonly string[];
   /** The number of faults of each kind, formatted for display. */
   readonly faultCounts: readonly string[];
   /** The problems that were found, most important first. */

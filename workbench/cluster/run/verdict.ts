@@ -116,6 +116,7 @@ export function evaluateRun(
     operations: checks.operations,
     faultCounts,
     ...missingFaults.length > 0 && { missingFaults },
+    ...checks.appliedChecks && { appliedChecks: checks.appliedChecks },
     ...report,
     failures: summarizeFailures(history, spec.neverOk),
     notes: [

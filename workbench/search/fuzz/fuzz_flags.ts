@@ -58,12 +58,8 @@ function chosen<T>(flag: Flag<T>): Flag<T> {
 
 /** Returns the flag of an option with the help that suits `fuzz`. */
 function fuzzFlagOf({ flag, role, fuzz = {} }: OptionRow): Flag<unknown> {
-  const { help = flag.help, value = flag.value, ignoredBecause } = fuzz;
-  const described = {
-    ...flag,
-    value,
-    help: ignoredBecause ? `has no effect: ${ignoredBecause}` : help,
-  };
+  const { help = flag.help, value = flag.value } = fuzz;
+  const described = { ...flag, value, help };
   if (role === "setting") return chosen(described);
   if (fuzz.default === undefined) return described;
   const defaultText = value === undefined

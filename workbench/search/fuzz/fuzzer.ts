@@ -5,15 +5,16 @@
  * @module
  */
 import { inOrder, type SeedRunner } from "../seeds.ts";
-import { type Verdict } from "../verdict.ts";
+import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type SearchSpace } from "./search_space.ts";
-import { drawJob, type FuzzJob, measuringJob } from "./swarm.ts";
+import { drawJob, measuringJob } from "./swarm.ts";
+import { failoverJob } from "./failover_run.ts";
 
 /** A finished run. */
 export interface FuzzResult {
   /** The run's position in the search, from 1. */
   readonly number: number;
-  readonly job: FuzzJob;
+  readonly job: SeedJob;
   readonly verdict: Verdict;
 }
 
@@ -24,6 +25,12 @@ export interface FuzzResult {
 const MEASURING_RUNS = 2;
 /** The same number for executables, whose searches have few runs. */
 const TRACED_MEASURING_RUNS = 1;
+
+/** The first run that checks failover, and the number of runs until the next. */
+const FIRST_FAILOVER_RUN = 4;
+const FAILOVER_PERIOD = 51;
+/** The run that always checks recovery and availability. Others do so by chance. */
+const LIVENESS_RUN = 5;
 
 /**
  * The number of runs per worker that may be started while an earlier run is
@@ -52,12 +59,17 @@ export async function* fuzz(
     ? TRACED_MEASURING_RUNS
     : MEASURING_RUNS;
   const timeScales: number[] = [];
-  function* jobs(first: number, last: number): Generator<FuzzJob> {
+  function* jobs(first: number, last: number): Generator<SeedJob> {
     for (let number = first; number <= last && mayStart(number); number++) {
       const seed = `${space.base.seed}/${number}`;
       const position = number - measuringRuns;
+      const failover = number % FAILOVER_PERIOD === FIRST_FAILOVER_RUN
+        ? failoverJob(space, seed)
+        : undefined;
+      const mustCheckLiveness = number === LIVENESS_RUN;
       yield position > 0
-        ? drawJob(space, seed, position, timeScales)
+        ? failover ??
+          drawJob(space, seed, position, timeScales, { mustCheckLiveness })
         : measuringJob(space, seed);
     }
   }
@@ -66,7 +78,7 @@ export async function* fuzz(
   const ahead = space.base.isExecutable
     ? 1 + RUNS_AHEAD * Math.max(0, runner.size - 1)
     : Math.max(1, RUNS_AHEAD * runner.size);
-  const run = (job: FuzzJob) => runner.run(job);
+  const run = (job: SeedJob) => runner.run(job);
   let number = 0;
   for await (
     const [job, verdict] of inOrder(jobs(1, measuringRuns), run, ahead)

@@ -4,9 +4,9 @@
  * @module
  */
 import {
-  defaultsOf,
   OPTION_ROWS,
   type OptionKey,
+  type OptionRow,
   type SimulatedRun,
   valuesOf,
 } from "@glomers/cluster/options";
@@ -45,8 +45,10 @@ export interface SearchSpace {
  */
 const MAX_REQUESTS = 8192;
 
-/** The options that a search cannot honor. */
-const IGNORED_ROWS = OPTION_ROWS.filter(({ fuzz }) => fuzz?.ignoredBecause);
+/** The checks that only some runs of a search have. */
+export const OCCASIONAL_CHECKS: readonly OptionRow[] = OPTION_ROWS.filter((
+  { fuzz },
+) => fuzz?.isOccasional);
 
 /**
  * Returns the search space in which the fuzzer chooses every setting.
@@ -65,7 +67,7 @@ export function defaultSearchSpace(
       values && !fixedWorkloadFlags.includes(name) ? [[name, values]] : []
     );
   return {
-    base: { ...base, ...defaultsOf(IGNORED_ROWS) },
+    base,
     fixed: [],
     clientsPerNode: undefined,
     workloadVariations: Object.fromEntries(varied),

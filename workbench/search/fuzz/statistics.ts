@@ -6,10 +6,12 @@
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun, standingFaultsOf } from "@glomers/cluster/options";
 import { counted } from "@glomers/common";
-import { type FailingRun, withScript } from "../shrink/failing_run.ts";
+import { type FailingRun, stepsOf, withScript } from "../shrink/failing_run.ts";
 import { type FuzzResult, isFailure } from "./fuzzer.ts";
 import { UncheckedRuns } from "./unchecked_runs.ts";
 import { basename } from "pathe";
+import { addApplied, type AppliedChecks } from "@glomers/checkers/run";
+import { OCCASIONAL_CHECKS } from "./search_space.ts";
 
 /**
  * The share of unchecked runs from which a search has no verdict, and a margin in
@@ -52,9 +54,11 @@ export interface Totals {
    * The number of runs that checked `--recovers-within` or `--availability`.
    */
   livenessRuns: number;
+  /** How often each requested check applied in all runs. */
+  appliedChecks?: AppliedChecks;
   operations: number;
   messages: number;
-  /** The number of faults that the adversary injected, by kind of step. */
+  /** The number of faults of the adversary and of scripts, by kind of step. */
   readonly steps: Partial<Record<FaultStep["do"], number>>;
   /** The number of faults of one-way and custom nemeses. */
   otherFaults: number;
@@ -96,6 +100,14 @@ export class Statistics {
   readonly #unchecked = new UncheckedRuns();
   /** The first run with each type of request. */
   readonly #firstWith = new Map<string, FuzzResult>();
+
+  /** @param base the options of the search, whose checks may get no run at all */
+  constructor(base?: SimulatedRun) {
+    for (const { key, name } of OCCASIONAL_CHECKS) {
+      if (base?.[key] === undefined) continue;
+      this.totals.appliedChecks = { ...this.totals.appliedChecks, [name]: 0 };
+    }
+  }
 
   /**
    * The reason why the search has checked too little, if it has. One short run
@@ -186,6 +198,10 @@ export class Statistics {
     if (verdict.stopNote) {
       this.#stopNote ??= `Run ${number}: ${verdict.stopNote}`;
     }
+    totals.appliedChecks = addApplied(
+      totals.appliedChecks,
+      verdict.appliedChecks,
+    );
     totals.operations += verdict.operations;
     totals.messages += verdict.messages;
     totals.otherFaults += verdict.faults;
@@ -201,6 +217,9 @@ export class Statistics {
       const value = measures[name](run);
       const [min, max] = totals.ranges[name] ?? [value, value];
       totals.ranges[name] = [Math.min(min, value), Math.max(max, value)];
+    }
+    for (const step of stepsOf(run)) {
+      totals.steps[step.do] = (totals.steps[step.do] ?? 0) + 1;
     }
     if (verdict.adversary === undefined) return;
     const { counts, behaviors } = verdict.adversary;

@@ -12,6 +12,7 @@ import {
 import { Random } from "@glomers/cluster";
 import {
   CALM_VALUES,
+  defaultsOf,
   FAULT_ROWS,
   numberedNodeIds,
   type SimulatedRun,
@@ -21,6 +22,7 @@ import { type SeedJob } from "../verdict.ts";
 import { drawFocus, drawFocusedLatencies, loadOf } from "./focus.ts";
 import {
   type ChosenSetting,
+  OCCASIONAL_CHECKS,
   type SearchSpace,
   withFuzzDefaults,
 } from "./search_space.ts";
@@ -260,12 +262,12 @@ class RunDraw {
   }
 
   /** Decides whether a run checks recovery and availability. */
-  checksLiveness(): boolean {
+  checksLiveness(isDue: boolean): boolean {
     const { recoversWithinSeconds, availability } = this.#base;
     const isClaimed = recoversWithinSeconds !== undefined ||
       availability !== undefined;
     return isClaimed && (this.focus === undefined || this.focus === "chain") &&
-      this.random.chance(LIVENESS_SHARE);
+      (this.random.chance(LIVENESS_SHARE) || isDue);
   }
 
   /** Draws the nemeses that run beside the adversary. */
@@ -393,7 +395,10 @@ export function drawJob(
   seed: string,
   number: number,
   measured: readonly number[],
-  { mayFocus = true }: { readonly mayFocus?: boolean } = {},
+  { mayFocus = true, mustCheckLiveness = false }: {
+    readonly mayFocus?: boolean;
+    readonly mustCheckLiveness?: boolean;
+  } = {},
 ): FuzzJob {
   const { base, fixed } = space;
   const random = new Random(seed).fork("swarm");
@@ -402,7 +407,7 @@ export function drawJob(
     : undefined;
   const draw = new RunDraw(space, random, focus);
   const timeScale = drawTimeScale(measured, random);
-  const checksLiveness = draw.checksLiveness();
+  const checksLiveness = draw.checksLiveness(mustCheckLiveness);
   const maxRate = checksLiveness ? MAX_LIVENESS_RATE : Infinity;
   const load = draw.load(number, timeScale, maxRate);
   // No node can meet a deadline if the network may be arbitrarily slow.
@@ -419,10 +424,8 @@ export function drawJob(
     nemesisIntervalSeconds: nemesis.length > 0
       ? rounded(load.timeLimitSeconds / random.logUniform(2, 30))
       : base.nemesisIntervalSeconds,
-    recoversWithinSeconds: checksLiveness
-      ? base.recoversWithinSeconds
-      : undefined,
-    availability: checksLiveness ? base.availability : undefined,
+    ...!checksLiveness && defaultsOf(OCCASIONAL_CHECKS),
+    failoverWithinSeconds: undefined,
     args: draw.nodeArguments(),
     // The adversary's steps take the place of this script.
     faultScript: { file: "", steps: [] },
@@ -478,8 +481,7 @@ export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
       ...CALM_VALUES,
       nemesis: [],
       nemesisIntervalSeconds: base.nemesisIntervalSeconds,
-      recoversWithinSeconds: undefined,
-      availability: undefined,
+      ...defaultsOf(OCCASIONAL_CHECKS),
     },
     faultPlan: {
       ...faultPlan,

@@ -1,5 +1,5 @@
 /**
- * Replaces the partitions of a stage with the longest ones that it allows.
+ * Replaces the partitions of a run with the longest ones that it allows.
  * Random partitions are often too short to reveal a bug within a few runs.
  *
  * @module
@@ -11,10 +11,10 @@ import { type RunOptions } from "@glomers/cluster/options";
  * The time before the first partition, in ms. It includes the start of the
  * nodes, and lets requests succeed on nodes that wait for their peers.
  */
-const WARM_UP = 5000;
+export const WARM_UP = 5000;
 
 /** The time for which all nodes are connected between two partitions, in ms. */
-const RECONNECTION = 2000;
+export const RECONNECTION = 2000;
 
 /**
  * Returns a run in which partitions last for the whole of the original time

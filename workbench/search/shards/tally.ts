@@ -6,7 +6,11 @@
  * @module
  */
 import {
+  addApplied,
+  type AppliedChecks,
+  describeApplied,
   describeMissingFaults,
+  formatCaveats,
   type UncaughtCount,
   withUncaught,
 } from "@glomers/checkers/run";
@@ -93,6 +97,8 @@ export interface TallyFile extends UncaughtCount {
   readonly unreproduced?: number;
   /** The number of valid seeds in which a nemesis had no effect, by nemesis. */
   readonly missingFaults?: Readonly<Record<string, number>>;
+  /** How often each requested check applied in all seeds. */
+  readonly appliedChecks?: AppliedChecks;
   /**
    * Where the shard ran. Files from earlier releases do not have this field.
    */
@@ -114,6 +120,7 @@ export class Tally {
   readonly #anomalies = new Map<string, number>();
   readonly #examples: Example[] = [];
   readonly #missingFaults = new Map<string, number>();
+  #applied: AppliedChecks | undefined;
   #operations = 0;
   #messages = 0;
   #unreproduced = 0;
@@ -134,6 +141,7 @@ export class Tally {
     [row, column]: readonly [row: string, column: string] = ["", ""],
   ): Promise<string | undefined> {
     const { valid, kinds, operations, messages } = verdict;
+    this.#applied = addApplied(this.#applied, verdict.appliedChecks);
     this.#operations += operations;
     this.#messages += messages;
     this.#uncaught += verdict.uncaughtExceptions ?? 0;
@@ -222,6 +230,7 @@ export class Tally {
       for (const [kind, seeds] of Object.entries(file.missingFaults ?? {})) {
         merged.#countMissing(kind, seeds);
       }
+      merged.#applied = addApplied(merged.#applied, file.appliedChecks);
       merged.#operations += file.operations;
       merged.#messages += file.messages;
       merged.#uncaught += file.uncaughtExceptions ?? 0;
@@ -269,6 +278,7 @@ export class Tally {
 
   #formatSimulation(): string {
     const [failed, unknown] = [this.#sum("failed"), this.#sum("unknown")];
+    const caveats = formatCaveats({ appliedChecks: this.#applied });
     // Sort the anomalies by descending frequency.
     const sorted = [...this.#anomalies].toSorted(([x, a], [y, b]) =>
       b - a || (x < y ? -1 : 1)
@@ -277,6 +287,9 @@ export class Tally {
       `  ${`${count}`.padStart(`${failed}`.length)}  ${kind}`
     );
     return [
+      ...failed === 0 && this.#applied
+        ? [`In all seeds, ${describeApplied(this.#applied)}.`]
+        : [],
       ...(this.search.keepGoing && failed > 0
         ? ["failed seeds, by anomaly:", ...counts]
         : []),
@@ -294,6 +307,7 @@ export class Tally {
           describeMissingFaults([kind])
         }.`
       ),
+      ...failed === 0 && caveats ? [`No seed failed${caveats}.`] : [],
     ].join("\n");
   }
 
@@ -352,6 +366,7 @@ export class Tally {
       messages: this.#messages,
       ...this.#uncaught > 0 && { uncaughtExceptions: this.#uncaught },
       ...this.#unreproduced > 0 && { unreproduced: this.#unreproduced },
+      ...this.#applied && { appliedChecks: this.#applied },
       ...this.#missingFaults.size > 0 &&
         { missingFaults: Object.fromEntries(this.#missingFaults) },
     };

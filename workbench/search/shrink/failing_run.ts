@@ -84,6 +84,6 @@ export function anchored({ run, verdict }: FailingRun): SimulatedRun {
 export function withScript({ run, verdict }: FailingRun): SimulatedRun {
   return {
     ...run,
-    faultScript: { file: "", steps: verdict.adversary?.steps ?? [] },
+    faultScript: { file: "", steps: verdict.adversary?.steps ?? stepsOf(run) },
   };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { plain } from "@glomers/checkers/findings";
-import { describeMissingFaults } from "@glomers/checkers/run";
+import { caveatsOf } from "@glomers/checkers/run";
 import { commandFor, type SimulatedRun } from "@glomers/cluster/options";
 import { InternalError, RunError, truncate } from "@glomers/common";
 import { type SeedRunner } from "../seeds.ts";
@@ -98,10 +98,10 @@ type Outcome = Omit<SweepRun, "seed" | "replay">;
 
 /** Keeps the parts of a verdict whose size does not depend on the run's length. */
 function outcomeOf(verdict: Verdict): Outcome {
-  const { valid, kinds, figures, isAborted, missingFaults } = verdict;
+  const { valid, kinds, figures, isAborted } = verdict;
   if (valid === true) {
     const caveats = [
-      ...missingFaults ? [describeMissingFaults(missingFaults)] : [],
+      ...caveatsOf(verdict),
       ...verdict.uncaughtExceptions ? ["a node threw an exception"] : [],
     ];
     return { valid, kinds, operations: verdict.operations, figures, caveats };

@@ -4,10 +4,7 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import {
-  describeMissingFaults,
-  type UncaughtCount,
-} from "@glomers/checkers/run";
+import { formatCaveats, type UncaughtCount } from "@glomers/checkers/run";
 import { type AnomalyCounts, verdictName } from "@glomers/checkers/history";
 import { styleText } from "node:util";
 import { type Finding } from "@glomers/checkers/findings";
@@ -64,8 +61,8 @@ export function gradeChallenge(
   if (misses.length > 0) {
     const variants = misses.length < comparisons.length ? misses : [];
     verdict = ["missed", ...variants.map(({ variant }) => variant)].join(" ");
-  } else if (result.valid === true && result.missingFaults) {
-    verdict += `, but ${describeMissingFaults(result.missingFaults)}`;
+  } else if (result.valid === true) {
+    verdict += formatCaveats(result);
   }
   const explanation = [
     ...result.explanation,

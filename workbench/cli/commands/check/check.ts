@@ -169,6 +169,7 @@ export function summaryOf(
     kinds,
     anomalyCounts: countAnomalies(kinds, verdict.checked),
     isolation: verdict.checked.isolation,
+    appliedChecks: again?.appliedChecks ?? verdict.checked.applied,
     findings: explanation,
     notes,
     stories: verdict.stories && verdict.findings.map(findingToJson),
@@ -312,6 +313,7 @@ function formatChecked(
       valid,
       kindsIn({ verdict, again }, explainedTypes),
       again?.findings,
+      again ?? { appliedChecks: verdict.checked.applied },
     ),
     ...asMaelstrom ? [formatMaelstromVerdict(verdict.asMaelstrom)] : [],
   ];

@@ -19,6 +19,12 @@ import {
   formatBounds,
   formatLevel,
 } from "./summary_text.ts";
+import {
+  addApplied,
+  type AppliedChecks,
+  describeApplied,
+  formatCaveats,
+} from "@glomers/checkers/run";
 
 const DEFAULT_NODES = 2;
 /** Two clients per node let a node handle concurrent requests. */
@@ -69,6 +75,7 @@ export async function searchExhaustively(
     } ${scope}`,
   );
   let runs = 0;
+  let appliedChecks: AppliedChecks | undefined;
   let uncaughtExceptions = 0;
   const isStopped = () => !progress.allows(runs + 1);
   for await (
@@ -78,6 +85,7 @@ export async function searchExhaustively(
     )
   ) {
     runs++;
+    appliedChecks = addApplied(appliedChecks, verdict.appliedChecks);
     uncaughtExceptions += verdict.uncaughtExceptions ?? 0;
     progress.show(
       () =>
@@ -98,12 +106,16 @@ export async function searchExhaustively(
     bounds,
     levels,
     complete: isComplete,
+    appliedChecks,
     ...uncaughtExceptions > 0 && { uncaughtExceptions },
   };
   if (failure === undefined) {
     const count = countOf(total("schedules"), "schedule");
     const time = `(${seconds.toFixed(1)} s)`;
     const lines = levels.map((level) => formatLevel(level, bounds));
+    if (appliedChecks) {
+      lines.push(`In all schedules, ${describeApplied(appliedChecks)}.`);
+    }
     if (search.firstUnknown !== undefined) {
       lines.push(explainUnknown(search.firstUnknown));
     }
@@ -117,7 +129,9 @@ export async function searchExhaustively(
         fields,
       },
       isComplete
-        ? `No failure found in all ${count} ${scope} ${time}.`
+        ? `No failure found in all ${count} ${scope} ${time}${
+          formatCaveats(fields)
+        }.`
         : `No failure found in ${count} ${time}, but the search is incomplete. ${advice}.`,
       total("valid") === 0 && search.firstUnknown !== undefined
         ? {

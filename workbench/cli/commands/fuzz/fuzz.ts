@@ -8,7 +8,6 @@ import { UsageError } from "@glomers/flags";
 import {
   displayPath,
   idleOptionNotes,
-  OPTION_ROWS,
   printsLogs,
   type SimulatedRun,
 } from "@glomers/cluster/options";
@@ -67,11 +66,7 @@ async function fuzzCommand(
     );
   }
   const notes = [
-    ...ignoredFlagNotes(
-      fuzzSyntax,
-      args,
-      OPTION_ROWS.map(({ name, fuzz }) => [name, fuzz?.ignoredBecause]),
-    ),
+    ...ignoredFlagNotes(fuzzSyntax, args),
     ...idleOptionNotes(base, {
       files: host === "wasi",
       python: base.host === "python",

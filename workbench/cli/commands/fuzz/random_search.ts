@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describeMissingFaults, mayHaveEffect } from "@glomers/checkers/run";
+import { formatCaveats, mayHaveEffect } from "@glomers/checkers/run";
 import {
   fuzz,
   isFailure,
@@ -51,7 +51,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   await using pool = context.openPool();
   using progress = new SearchProgress(options);
   progress.inform(describeSearch(options, pool.size));
-  const statistics = new Statistics();
+  const statistics = new Statistics(options.space.base);
   const { totals } = statistics;
   const startups = new Startups();
   const groups = new Map<string, FailureGroup>();
@@ -123,10 +123,10 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     );
     return 1;
   }
-  const missing = statistics.missingFaults(options.space.base.nemesis);
-  const remark = missing.length > 0
-    ? `, but ${describeMissingFaults(missing)}`
-    : "";
+  const remark = formatCaveats({
+    missingFaults: statistics.missingFaults(options.space.base.nemesis),
+    appliedChecks: totals.appliedChecks,
+  });
   return await reportPass(
     context,
     summary,
@@ -167,10 +167,8 @@ function summarize(
         "at its end. Raise --duration or --runs.",
     );
   }
-  const checksLiveness = base.recoversWithinSeconds !== undefined ||
-    base.availability !== undefined;
   const lines = [
-    ...formatTotals(totals, checksLiveness),
+    ...formatTotals(totals),
     ...row("saved tests", formatOutcomes(outcomes)),
     ...formatNotes(notes),
   ];

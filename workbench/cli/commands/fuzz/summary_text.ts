@@ -13,7 +13,7 @@ import {
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
 import { row } from "../../terminal/summary.ts";
-import { SCRIPTED_KINDS } from "@glomers/checkers/run";
+import { describeApplied, SCRIPTED_KINDS } from "@glomers/checkers/run";
 
 /** Formats a count with thousands separators and its noun: `1,200 runs`. */
 export const countOf = (count: number, noun: string): string =>
@@ -42,10 +42,7 @@ function formatRequests({ requests }: Totals): string {
 }
 
 /** Formats the totals of a random search as rows of a summary. */
-export function formatTotals(
-  totals: Totals,
-  checksLiveness: boolean,
-): string[] {
+export function formatTotals(totals: Totals): string[] {
   const { runs, validRuns, failedRuns, ranges, runsWith } = totals;
   const steps: Partial<Record<string, number>> = totals.steps;
   const faults = [
@@ -86,12 +83,7 @@ export function formatTotals(
     ),
     ...row("latency", `${formatRange(ranges.latency)} ms`),
     ...row("faults", faults.join(", ") || "none"),
-    ...row(
-      "liveness",
-      checksLiveness
-        ? `checked in ${countOf(totals.livenessRuns, "run")}`
-        : undefined,
-    ),
+    ...row("checks", describeApplied(totals.appliedChecks)),
     ...row(
       "behaviors",
       `${format(totals.behaviors)}, the newest from run ${

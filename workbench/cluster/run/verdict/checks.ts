@@ -18,6 +18,7 @@ import {
   withStricterFindings,
 } from "@glomers/checkers/history";
 import {
+  addApplied,
   checkAvailability,
   checkFailover,
   checkRecovery,
@@ -34,7 +35,9 @@ import { checkExceptions } from "./exceptions.ts";
 type Results = Pick<TestResult, "stats" | "availability" | "workload">;
 
 /** The parts of a run's result that its checks produce. */
-export type Checks = Results & Pick<TestResult, "latencies" | "operations">;
+export type Checks =
+  & Results
+  & Pick<TestResult, "latencies" | "operations" | "appliedChecks">;
 
 /** The facts that the checks need. A stored run must supply each of them too. */
 interface RunFacts {
@@ -59,7 +62,7 @@ export function checkRun(options: RunOptions, facts: RunFacts): Checks {
     ...facts.isAborted ? [] : checkExceptions(options, logged),
     facts.checked,
   );
-  return {
+  const results = {
     stats: checkStats(history, { neverOk }),
     availability: checkAvailability(history, options.availability, neverOk),
     workload: combineInvalidFirst(
@@ -67,6 +70,14 @@ export function checkRun(options: RunOptions, facts: RunFacts): Checks {
       checkRecovery(history, options.recoversWithinSeconds, neverOk),
       checkFailover(history, options.nodeIds, options.failoverWithinSeconds),
     ),
+  };
+  const appliedChecks = addApplied(
+    results.availability.applied,
+    results.workload.applied,
+  );
+  return {
+    ...results,
+    ...appliedChecks && { appliedChecks },
     latencies: latenciesOf(history),
     operations: countOperations(history),
   };

@@ -15,18 +15,21 @@ import {
 } from "@glomers/checkers/run";
 import { type RunOptions } from "../../options/run_options.ts";
 
-/** Returns an invalid result if uncaught exceptions fail the run, or none. */
+/** Returns the result of reading each node's log, if the check is requested. */
 export function checkExceptions(
-  { failOnException }: RunOptions,
+  { failOnException, nodeIds }: RunOptions,
   logged: readonly LoggedProblem[] = [],
 ): CheckResult[] {
-  const { uncaughtExceptions: count } = countUncaught(logged);
-  if (!failOnException || count === undefined) return [];
-  return [withStricterFindings({ valid: true }, "uncaught exceptions", {
-    type: "exception",
-    count,
-    drafts: logged.filter(({ isUncaught }) => isUncaught).map(draftOf),
-  })];
+  if (!failOnException) return [];
+  const { uncaughtExceptions: count = 0 } = countUncaught(logged);
+  const applied = { "fail-on-exception": nodeIds.length };
+  return [
+    withStricterFindings({ valid: true, applied }, "uncaught exceptions", {
+      type: "exception",
+      count,
+      drafts: logged.filter(({ isUncaught }) => isUncaught).map(draftOf),
+    }),
+  ];
 }
 
 function draftOf(problem: LoggedProblem): Draft {

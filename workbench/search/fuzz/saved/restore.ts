@@ -11,6 +11,7 @@ import {
   FOCUSES,
 } from "@glomers/cluster/faults";
 import {
+  defaultsOf,
   fromStoredNames,
   latencies,
   numberedNodeIds,
@@ -25,6 +26,7 @@ import { canonicalJson } from "@glomers/maelstrom/basics";
 import { type SeedJob } from "../../verdict.ts";
 import {
   hasFixedSettings,
+  OCCASIONAL_CHECKS,
   type SearchSpace,
   withFuzzDefaults,
 } from "../search_space.ts";
@@ -172,10 +174,8 @@ function runOf(
     // Only a Python script has a choice, and earlier releases always traced it.
     host: base.host && (settings.host ?? "tracer"),
     args: [...base.args, ...variedArguments],
-    recoversWithinSeconds: checksLiveness
-      ? base.recoversWithinSeconds
-      : undefined,
-    availability: checksLiveness ? base.availability : undefined,
+    ...!checksLiveness && defaultsOf(OCCASIONAL_CHECKS),
+    failoverWithinSeconds: undefined,
     ...checks && valuesOf(CHECK_ROWS, ({ key }) => options[key]),
     own: { ...base.own, ...checks?.own, ...Object.fromEntries(chosen) },
     faultScript: { file: "", steps },

@@ -158,8 +158,8 @@ Deno.test("fuzzer: the faults follow the program's own timeout", {
       0.8 * timeout < reaction && reaction < 1.3 * timeout,
       `${reaction}`,
     );
-    assert.equal(second.job.faultPlan.timeScale, undefined);
-    const scale = median(later.map(({ job }) => job.faultPlan.timeScale ?? 0));
+    assert.equal(second.job.faultPlan?.timeScale, undefined);
+    const scale = median(later.map(({ job }) => job.faultPlan?.timeScale ?? 0));
     assert.ok(timeout / 4 < scale && scale < 2 * timeout, `${scale}`);
   }
 });
