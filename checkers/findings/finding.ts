@@ -54,7 +54,7 @@ export interface Finding {
   readonly subject?: Token;
   /** Other values that have the same problem. */
   readonly others?: readonly Token[];
-  /** The time of a crash or a failed assertion, in ms since the run began. */
+  /** The time of a crash, a failed assertion or a broken invariant, in ms since the run began. */
   readonly at?: number;
   /** The location of the bug in the node's source code, if it is known. */
   readonly location?: SourceLocation;

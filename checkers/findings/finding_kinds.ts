@@ -576,7 +576,7 @@ const runKinds = {
   "error": { ...PROTOCOL, explainsOthers: true, followsTimeouts: true },
   "exception": { ...PROTOCOL, explainsOthers: true },
   "malformed-message": { ...PROTOCOL, explainsOthers: true },
-  "malformed-reply": { ...PROTOCOL, explainsOthers: true },
+  "malformed-reply": { ...SAFETY, explainsOthers: true },
   "misaddressed-reply": { ...PROTOCOL, explainsOthers: true },
   "no-handler": { ...PROTOCOL, explainsOthers: true },
   "unsent-collection": { ...PROTOCOL, explainsOthers: true },

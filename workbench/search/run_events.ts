@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type SourceLocation } from "@glomers/checkers/findings";
+import { type Finding, type SourceLocation } from "@glomers/checkers/findings";
 import { type History, isClient } from "@glomers/checkers/history";
 import {
   type Activation,
@@ -49,6 +49,8 @@ export interface RunEvents {
   /** The events in the order in which they occurred. */
   readonly events: readonly RunEvent[];
   readonly history: History;
+  /** The first finding as users see it, with what the messages add to it. */
+  readonly finding?: Finding;
 }
 
 /** The number of events above which a run is too long to be recorded. */
@@ -110,9 +112,9 @@ export class EventRecorder {
   } satisfies SimulationSettings;
 
   /** Returns the record, or undefined if the run was too long. */
-  finish(history: History): RunEvents | undefined {
+  finish(history: History, finding?: Finding): RunEvents | undefined {
     if (this.#isFull) return undefined;
-    return { messages: this.#messages, events: this.#events, history };
+    return { messages: this.#messages, events: this.#events, history, finding };
   }
 
   get #isFull(): boolean {

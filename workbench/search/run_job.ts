@@ -8,7 +8,7 @@ import type {
   Simulation,
   SimulationSettings,
 } from "@glomers/cluster/simulation";
-import { fingerprint, trace } from "@glomers/store/document";
+import { fingerprint, LiveDocument, trace } from "@glomers/store/document";
 import { LimitWatcher } from "./limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
 import { StormDetector } from "./storm_detector.ts";
@@ -38,6 +38,7 @@ export async function runJob(
   const recorder = want === "events" || want === "events-without-variables"
     ? new EventRecorder(host.mapPaths)
     : undefined;
+  const document = recorder && new LiveDocument();
   const storm = new StormDetector(maxMessages, main, host.mapPaths);
   const watcher = limits && new LimitWatcher(run, limits);
   const simulation = await simulate({
@@ -50,6 +51,7 @@ export async function runJob(
     keepJournal: want === "trace",
     onMessage(event) {
       recorder?.settings.onMessage(event);
+      document?.onMessage(event);
       loops?.onMessage(event);
       storm.onMessage(event);
       watcher?.onMessage(event);
@@ -71,9 +73,13 @@ export async function runJob(
     },
   });
   const { history, journal } = simulation;
+  const diagnosed = simulation.valid === false
+    ? document?.diagnoseResult(run, simulation, history)
+    : undefined;
   const verdict: Verdict = {
     ...verdictOf(simulation),
-    ...recorder && { events: recorder.finish(history) },
+    ...recorder &&
+      { events: recorder.finish(history, diagnosed?.findings?.[0]) },
     ...want === "events" && { fingerprint: fingerprint(simulation) },
     ...want === "trace" && { trace: trace(history, journal) },
     ...want === "figures" && { figures: simulation.figures },

@@ -41,6 +41,10 @@ const entryShape: Shape<TimelineEntry> = object({
   details: optional(array(string)),
   allDetails: optional(array(string)),
   plainReply: optional(object({ request: natural, label: string })),
+  isFromNemesis: optional(boolean),
+  omission: optional(
+    object({ node: string, count: natural, verboseCount: natural }),
+  ),
   losesData: optional(boolean),
   node: optional(string),
   from: optional(string),

@@ -17,3 +17,4 @@ export {
   verifyFindings,
 } from "../evidence/verify.ts";
 export { verifyExplanation } from "../evidence/explanations/verify.ts";
+export { verifyBackbone } from "../evidence/explanations/backbone.ts";

@@ -6,13 +6,12 @@
 import { type Program } from "@glomers/maelstrom";
 import { simulate } from "@glomers/cluster/run";
 import {
-  EventRecorder,
   inOrder,
   type SeedJob,
   type SeedRunner,
   type Verdict,
-  verdictOf,
 } from "@glomers/search";
+import { runJob } from "@glomers/search/job";
 
 /**
  * Returns a runner that simulates one job at a time.
@@ -26,13 +25,10 @@ export function sequentialRunner(
   let previous: Promise<unknown> = Promise.resolve();
   const perform = async (job: SeedJob): Promise<Verdict> => {
     const { run, faultPlan, exploration, want } = job;
-    const recorder = want?.startsWith("events")
-      ? new EventRecorder()
-      : undefined;
-    const settings = { faultPlan, exploration, ...recorder?.settings };
-    const simulation = await simulate(run, program, settings);
-    const events = recorder?.finish(simulation.history);
-    return { ...verdictOf(simulation), ...events && { events } };
+    const { verdict } = await runJob({ run, faultPlan, exploration, want }, {
+      simulate: (settings) => simulate(run, program, settings),
+    });
+    return verdict;
   };
   const run = (job: SeedJob): Promise<Verdict> => {
     const verdict = previous.then(() => perform(job));

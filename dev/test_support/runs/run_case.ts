@@ -19,6 +19,8 @@ import { LiveDocument } from "@glomers/store/document";
 export interface RunCase {
   readonly kind: "run";
   readonly name: string;
+  /** Returns a program that shares no state with earlier runs. */
+  load(): Program | Promise<Program>;
   /**
    * Simulates the run with the case's own seed, or with another one.
    *
@@ -46,7 +48,6 @@ export interface CompletedRun {
  * Defines a case.
  *
  * @param flags the flags of `simulate`, including `--seed` but not `--program`
- * @param load returns a program that shares no state with earlier runs
  */
 export function runCase(
   name: string,
@@ -56,6 +57,7 @@ export function runCase(
   return {
     kind: "run",
     name,
+    load,
     async run(seed, overrides = "") {
       // The arguments after `--` belong to the node.
       const all = flags.replace(/(?= -- )|$/, ` ${overrides}`);

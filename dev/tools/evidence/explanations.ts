@@ -3,18 +3,15 @@
  *
  * @module
  */
-import { damageOf } from "@glomers/analysis/explanation";
 import { findStage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { wrongAnswers } from "@glomers/search/answers";
 import { checkStage } from "@glomers/search/exercises";
 import { type ReducedFailure, reduceFailure } from "@glomers/search/explain";
 import { fuzz, isFailure, parseSearchSpace } from "@glomers/search/fuzz";
-import { verifyExplanation } from "@glomers/test-support/evidence";
 import { completeRun, sequentialRunner } from "@glomers/test-support/runs";
 import { protocols, searchFlags } from "../../bench/fuzzing/protocols.ts";
-import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
-import { type Tally, tallyOf } from "./tally.ts";
+import { type Tally, verifyExplained } from "./tally.ts";
 
 /** The number of runs in which each seed may find a bug. */
 const SEARCH_RUNS = 10;
@@ -85,16 +82,5 @@ async function verify(
   { run, explanation }: Pick<ReducedFailure, "run" | "explanation">,
   program: Program,
 ): Promise<Tally> {
-  const outcome = await completeRun(run, program);
-  const problems = [
-    ...verifyOutcome(outcome),
-    ...explanation
-      ? verifyExplanation(explanation, outcome.history, outcome.events)
-      : [],
-  ];
-  return {
-    ...tallyOf(name, findingsIn(outcome), problems),
-    faults: explanation?.faults.length ?? 0,
-    marks: explanation && damageOf(explanation) ? 1 : 0,
-  };
+  return verifyExplained(name, await completeRun(run, program), explanation);
 }

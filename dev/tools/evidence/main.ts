@@ -65,7 +65,7 @@ if (runs === 0) {
 }
 console.log(
   `Verified ${findings} findings with ${causes} causes, ${steps} steps and ` +
-    `${facts} facts, ${faults} faults and ${marks} marks in ${runs} runs.`,
+    `${facts} facts, ${total.paths} paths, ${faults} faults and ${marks} marks in ${runs} runs.`,
 );
 console.log(`${runs - failures.length} passed, ${failures.length} failed`);
 Deno.exitCode = failures.length === 0 ? 0 : 1;

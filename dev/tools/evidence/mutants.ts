@@ -73,6 +73,7 @@ async function verifyMutant(
       const subject: RunCase = {
         kind: "run",
         name: `mutants/${mutant.name}`,
+        load: () => program,
         run: () => completeRun(options, program),
       };
       addTally(total, await verifyRun(subject, seed));

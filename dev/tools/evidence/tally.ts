@@ -3,13 +3,28 @@
  *
  * @module
  */
-import { type RunCase } from "@glomers/test-support/runs";
+import {
+  type CompletedRun,
+  type RunCase,
+  sequentialRunner,
+} from "@glomers/test-support/runs";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
-import { formatProblem, type Problem } from "@glomers/test-support/evidence";
+import {
+  formatProblem,
+  type Problem,
+  verifyBackbone,
+  verifyExplanation,
+} from "@glomers/test-support/evidence";
 import { type Finding } from "@glomers/checkers/findings";
+import { damageOf, type Explanation } from "@glomers/analysis/explanation";
+import { explainFailure } from "@glomers/search/explain";
+import { type Seeds } from "@glomers/search";
 
 /** The number of problems that are printed for each run. */
 const MAX_PROBLEMS = 3;
+
+/** A runner that declines the optional replays of an explanation. */
+const NO_REPLAYS: Seeds = { async *all() {} };
 
 /** The totals of some runs. */
 export interface Tally {
@@ -20,6 +35,7 @@ export interface Tally {
   facts: number;
   faults: number;
   marks: number;
+  paths: number;
   /** A description of each run that has problems. */
   readonly failures: string[];
 }
@@ -33,6 +49,7 @@ export function emptyTally(): Tally {
     facts: 0,
     faults: 0,
     marks: 0,
+    paths: 0,
     failures: [],
   };
 }
@@ -44,6 +61,7 @@ export function addTally(total: Tally, part: Tally): void {
   total.steps += part.steps;
   total.facts += part.facts;
   total.faults += part.faults;
+  total.paths += part.paths;
   total.marks += part.marks;
   total.failures.push(...part.failures);
 }
@@ -59,11 +77,44 @@ export async function verifyRun(
   faults: string = "",
 ): Promise<Tally> {
   const outcome = await subject.run(seed, faults);
-  return tallyOf(
+  const run = { program: "node.ts", ...outcome.options };
+  const runner = sequentialRunner(await subject.load());
+  const verdict = outcome.result.valid === false &&
+    await runner.run({ run, want: "events" });
+  const { explanation } = verdict
+    ? await explainFailure({ run, verdict }, NO_REPLAYS, {
+      isMinimal: false,
+      record: () => Promise.resolve(verdict),
+    })
+    : {};
+  return verifyExplained(
     `${subject.name} --seed ${seed} ${faults}`,
-    findingsIn(outcome),
-    verifyOutcome(outcome),
+    outcome,
+    explanation,
   );
+}
+
+/** Verifies the findings of a run, and its explanation if it has one. */
+export function verifyExplained(
+  title: string,
+  outcome: CompletedRun,
+  explanation: Explanation | undefined,
+): Tally {
+  const { history, events } = outcome;
+  const findings = findingsIn(outcome);
+  if (explanation === undefined) {
+    return tallyOf(title, findings, verifyOutcome(outcome));
+  }
+  return {
+    ...tallyOf(title, findings, [
+      ...verifyOutcome(outcome),
+      ...verifyExplanation(explanation, history, events),
+      ...verifyBackbone(explanation, findings[0], history, events),
+    ]),
+    paths: 1,
+    faults: explanation.faults.length,
+    marks: damageOf(explanation) ? 1 : 0,
+  };
 }
 
 /** Counts the statements and problems of one run. */

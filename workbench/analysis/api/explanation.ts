@@ -16,6 +16,7 @@ export {
   faultsHeading,
   fileSystemNote,
   formatTime,
+  omissionNote,
   pathHeading,
   randomChoicesNote,
   shownEntries,

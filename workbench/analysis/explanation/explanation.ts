@@ -48,6 +48,15 @@ export interface TimelineEntry {
    * reply without details. Such a reply may be shown on the line of its request.
    */
   readonly plainReply?: { readonly request: number; readonly label: string };
+  /**
+   * The number of messages that the offending node received since its previous
+   * entry, and that the path omits by default and in a verbose view.
+   */
+  readonly omission?: {
+    readonly node: string;
+    readonly count: number;
+    readonly verboseCount: number;
+  };
   /** The mark of the damaging step. At most one entry has it. */
   readonly damage?: Damage;
   /** Whether a variable lost data or a number decreased. */

@@ -44,11 +44,20 @@ export function shownEntries(
   verbose = false,
 ): TimelineEntry[] {
   return verbose
-    ? timeline.map((entry) =>
-      entry.allDetails ? { ...entry, details: entry.allDetails } : entry
-    )
+    ? timeline.map((entry) => ({
+      ...entry,
+      ...entry.allDetails && { details: entry.allDetails },
+      ...entry.omission &&
+        { omission: { ...entry.omission, count: entry.omission.verboseCount } },
+    }))
     : timeline.filter(({ isMinor }) => !isMinor);
 }
+
+/** Returns the remark that follows the text of one of the {@linkcode shownEntries}. */
+export const omissionNote = ({ omission }: TimelineEntry): string =>
+  omission?.count
+    ? ` [after ${omission.count} omitted to ${omission.node}]`
+    : "";
 
 /** Returns the sentence that introduces {@linkcode shownEntries}. */
 export function pathHeading(

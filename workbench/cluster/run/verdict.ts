@@ -148,7 +148,7 @@ export function evaluateRun(
 
 function violationDraft({ kind, at, text }: Broken): Draft {
   const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
-  return textDraft(`${INVARIANT}${kind}`, paragraph);
+  return { ...textDraft(`${INVARIANT}${kind}`, paragraph), at };
 }
 
 /**

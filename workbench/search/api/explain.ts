@@ -16,3 +16,4 @@ export {
 export { describeStop } from "../shrink/stop_reason.ts";
 export { explainAsItIs } from "../explain_as_it_is.ts";
 export type { ExplainedFailure } from "../explanation/explain_failure.ts";
+export { explainFailure } from "../explanation/explain_failure.ts";

@@ -95,8 +95,9 @@ export function deviationsOf(
 
 /** Checks whether an event is about the message, the link or the node of a step. */
 function concerns({ value }: Op, step: FaultStep): boolean {
-  const { message, node } = Object(value);
+  const { message, node, asked } = Object(value);
   if ("message" in step) return message === step.message;
+  if ("via" in step && asked !== step.via) return false;
   const nodes: unknown[] = Array.isArray(value) ? value : [node];
   return ("link" in step ? step.link : [step.node]).every((id) =>
     nodes.includes(id)

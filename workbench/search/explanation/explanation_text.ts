@@ -12,6 +12,7 @@ import {
   faultsHeading,
   fileSystemNote,
   formatTime,
+  omissionNote,
   pathHeading,
   randomChoicesNote,
   shownEntries,
@@ -73,7 +74,10 @@ function formatPath(
   const diskNote = fileSystemNote(explanation);
   const diskNotes = diskNote ? [diskNote] : [];
   if (isTraced && !overlap && !verbose) return diskNotes;
-  const timeline = shownEntries(explanation, verbose);
+  const timeline = shownEntries(explanation, verbose).map((entry) => ({
+    ...entry,
+    text: entry.text + omissionNote(entry),
+  }));
   const note = randomChoicesNote(explanation);
   const list = faults.flatMap(({ at, fault, text }) =>
     wrap(`  ${fault}. `, `At ${formatTime(at)}: ${text}`, width)
@@ -123,7 +127,10 @@ function withRepliesInline(
       until !== undefined || message === plainReply?.request
     );
     const request: TimelineEntry | undefined = entries[position];
-    if (plainReply && !entry.damage && request?.to?.length === 1) {
+    if (
+      plainReply && !entry.damage && !entry.omission?.count &&
+      request?.to?.length === 1
+    ) {
       entries[position] = {
         ...request,
         text: `${request.text} ⇒ ${plainReply.label}`,

@@ -1,5 +1,5 @@
 /**
- * Selects the moments that lead to a failure. Moments are ranked by how closely
+ * Selects the moments that lead to a failure. Beyond the backbone, moments are ranked by how closely
  * they are linked to the wrong answer, to the affected values and to the faults,
  * and the best ones fill a fixed number of lines. The selection knows no
  * protocol, and it makes no claim about causes.
@@ -13,6 +13,7 @@ import { type Moment } from "./moments.ts";
 import { type FailureFacts, kindOf, scoresOf } from "./scores.ts";
 import { type Stall, stallOf } from "./stall.ts";
 import { contains } from "./symptom.ts";
+import { type Backbone, backboneOf } from "./backbone.ts";
 
 /** The number of lines for moments, and the number that each fault adds. */
 const BASE_LINES = 20;
@@ -39,6 +40,7 @@ export interface MomentSelection {
   readonly major: ReadonlySet<Moment>;
   /** The major and the minor moments. */
   readonly all: ReadonlySet<Moment>;
+  readonly backbone: Backbone;
   readonly stall?: Stall;
   readonly doubleStore?: DoubleStore;
 }
@@ -56,9 +58,11 @@ export function selectMoments(
   const stall = symptom.isStall ? stallOf(index, recoveredAt) : undefined;
   const doubleStore = doubleStoreOf(facts);
   const losses = symptom.values.map((value) => lossesOf(value, facts));
+  const backbone = backboneOf(symptom, index);
+  const isInTime = ({ index }: Moment): boolean =>
+    index <= (backbone.last?.index ?? Infinity);
   const essential = [
-    ...symptom.exchanges,
-    ...symptom.triggers,
+    ...backbone.moments,
     ...losses.flatMap(firstAndLast).slice(0, MAX_LOSSES),
     ...erasingMessages(losses.flat()).slice(0, MAX_LOSSES),
     ...stall?.moments ?? [],
@@ -79,7 +83,7 @@ export function selectMoments(
   const select = (chosen: Moment): void => {
     const exchange = index.exchangeOf(chosen);
     for (const moment of exchange.flatMap((part) => index.copiesOf(part))) {
-      if (moment === chosen || moment.time <= symptom.end) selected.add(moment);
+      if (isInTime(moment)) selected.add(moment);
       scores.delete(moment);
     }
     const sources = exchange.flatMap((
@@ -117,7 +121,7 @@ export function selectMoments(
   const lines = BASE_LINES +
     LINES_PER_FAULT * Math.min(deviations.length, FEW_FAULTS);
   const major = fill(lines, MIN_SCORE);
-  return { major, all: fill(VERBOSE_LINES, 0), stall, doubleStore };
+  return { major, all: fill(VERBOSE_LINES, 0), backbone, stall, doubleStore };
 }
 
 /** Returns all faults if they are few, or else the faults of messages if those are. */

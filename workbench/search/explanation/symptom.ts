@@ -13,6 +13,7 @@ import { contradictedBy } from "./contradictions.ts";
 import { isSetup, type MessageIndex, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
+import { isTimeout } from "@glomers/checkers/run";
 
 /** The largest number of operations and of values to follow. */
 const MAX_OPERATIONS = 5;
@@ -53,20 +54,29 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
     (sentence) => plain(sentence),
   ).join(" ");
   const unserved = triggers.length > 0 ? undefined : firstUnserved(operations);
+  const { category, needsFinalReads } = traitsOf(finding);
+  // A reply can be wrong although its operation did not succeed.
+  const isAnswered = ({ complete }: Operation): boolean =>
+    complete !== undefined &&
+    (complete.type === "ok" || category === "safety" && !isTimeout(complete));
   const isStall = triggers.length === 0 &&
-    (traitsOf(finding).category === "liveness" ||
-      cited.every(({ complete }) => complete?.type !== "ok"));
-  // A finding that cites only a write is about what did not happen afterward.
+    (category === "liveness" || !cited.some(isAnswered));
   const values = isStall ? [] : valuesOf(finding, text, cited, operations);
+  // A finding that cites only a write is about what did not happen afterward.
   const isOpenEnded = isStall ||
-    cited.length === 1 && finding.subject !== undefined &&
+    needsFinalReads && cited.length === 1 &&
       values.some((value) => contains(cited[0].invoke.value, value));
+  const told = new Set([
+    ...cited,
+    ...toldBy(index.record.finding ?? finding, operations),
+  ]);
   const witness = isOpenEnded && !isStall
-    ? unserved ?? operations.findLast(({ invoke }) => invoke.final)
+    ? unserved ??
+      operations.findLast(({ invoke }) => invoke.final && told.size === 1)
     : undefined;
-  const exchanges = [...cited, ...witness ? [witness] : []].flatMap((
+  const exchanges = [...told, ...witness ? [witness] : []].flatMap((
     operation,
-  ) => exchangesOf(operation, text, index));
+  ) => exchangesOf(operation, index));
   const times = [...exchanges, ...triggers].map(({ time }) => time);
   const end = isOpenEnded || times.length === 0 ? Infinity : Math.max(...times);
   const others = operations.filter((operation) =>
@@ -76,7 +86,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
   return {
     exchanges,
     otherExchanges: others.slice(-2 * MAX_OPERATIONS)
-      .flatMap((operation) => exchangesOf(operation, text, index)),
+      .flatMap((operation) => exchangesOf(operation, index).slice(0, 2)),
     triggers: [...triggers, ...firstException(index, end)],
     values,
     namedValues: isStall ? [] : patternsOf(numbersIn(text)),
@@ -99,21 +109,33 @@ function firstUnserved(
     .find((failed) => failed.length >= MIN_REPETITIONS)?.at(0);
 }
 
-/** Returns the operations of a finding's steps, and then its other ones. */
+const withIndices = (
+  operations: readonly Operation[],
+  indices: readonly (number | undefined)[],
+): Operation[] =>
+  operations.filter(({ invoke, complete }) =>
+    indices.includes(invoke.index) || indices.includes(complete?.index ?? -1)
+  );
+
+/** Returns the operations of a finding's steps. */
+const toldBy = (
+  { steps }: Finding,
+  operations: readonly Operation[],
+): Operation[] =>
+  withIndices(
+    operations,
+    steps.filter(({ isContext }) => !isContext).map(({ operation }) =>
+      operation
+    ),
+  );
+
+/** Returns a few operations of a finding's steps, and then its other ones. */
 function citedBy(
   finding: Finding,
   operations: readonly Operation[],
 ): Operation[] {
-  const withIndices = (indices: readonly (number | undefined)[]) =>
-    operations.filter(({ invoke, complete }) =>
-      indices.includes(invoke.index) || indices.includes(complete?.index ?? -1)
-    );
-  const told = withIndices(
-    finding.steps.filter(({ isContext }) => !isContext).map(({ operation }) =>
-      operation
-    ),
-  );
-  const others = withIndices(finding.operations).filter((
+  const told = toldBy(finding, operations);
+  const others = withIndices(operations, finding.operations).filter((
     { invoke, complete },
   ) => told.length === 0 || !invoke.final && complete?.type === "ok");
   return [...new Set([...told.slice(-MAX_OPERATIONS), ...others])].slice(
@@ -125,7 +147,6 @@ function citedBy(
 /** Returns the arrivals of an operation's requests and of their replies. */
 function exchangesOf(
   { invoke, complete }: Operation,
-  findingText: string,
   index: MessageIndex,
 ): Moment[] {
   const isAt = ({ message }: Moment, time: number) =>
@@ -144,14 +165,22 @@ function exchangesOf(
     simultaneous.at(0);
   if (request === undefined) return [];
   // An operation may consist of several requests, such as a poll and a commit.
-  const end = (complete?.time ?? Infinity) / 1e6 - ROUNDING;
+  const end = (complete?.time ?? Infinity) / 1e6;
+  const next = index.record.history.slice((complete ?? invoke).index + 1).find((
+    { process },
+  ) => process === invoke.process);
+  const limit = Math.min(
+    end + ROUNDING,
+    (next?.time ?? Infinity) / 1e6 - ROUNDING,
+  );
   const isPart = (message: RecordedMessage) =>
     index.bodyOf(message).msg_id === index.bodyOf(request).msg_id ||
-    index.sentAt(message) < end &&
-      findingText.includes(message.type.split("_")[0]);
+    index.sentAt(message) < limit;
   return index.moments.filter(({ message }) =>
     message?.src === request.src && message.id >= request.id && isPart(message)
-  ).flatMap((moment) => index.exchangeOf(moment));
+  ).flatMap((moment) => index.exchangeOf(moment))
+    // The client ignored a reply that came after its timeout.
+    .filter(({ node, time }) => !isClient(node) || time <= end + ROUNDING);
 }
 
 /** Returns the last events of the node whose own behavior is the failure. */
@@ -160,7 +189,7 @@ function triggersOf(finding: Finding, index: MessageIndex): Moment[] {
   if (type === "exception" && operations.length === 0) {
     return firstException(index, Infinity);
   }
-  const isAboutNode = /^(?:assertion|crash|invariant)/.test(called);
+  const isAboutNode = finding.at !== undefined || called === "crash";
   if (!isAboutNode && operations.length > 0) return [];
   const named: readonly string[] = plain(headline).match(/\bn\d+\b/g) ?? [];
   if (!isAboutNode && named.length === 0) return [];
@@ -175,7 +204,7 @@ function triggersOf(finding: Finding, index: MessageIndex): Moment[] {
     ) ??
       handled.findLast(({ time }) => time <= end);
   if (last === undefined) return [];
-  // The finding's time is rounded, so later events may be within it.
+  // Printed state may be checked a little after the event that printed it.
   const conflict = handled.filter(({ time }) => time <= end && time >= end - 1)
     .map((moment) => [...contradictedBy(moment, handled), moment])
     .find((moments) => moments.length > 1);
@@ -196,13 +225,10 @@ function firstException(index: MessageIndex, end: number): Moment[] {
 }
 
 /** Returns the time at which a finding about a node arose, in ms. */
-function timeOf({ called, steps, details }: Finding): number {
+function timeOf({ called, steps, at }: Finding): number {
   // A node does nothing after its crash.
   if (called === "crash") return Infinity;
-  const [, seconds] = /^At ([\d.]+) s/.exec(details[0] ?? "") ?? [];
-  // The text has the time rounded to whole ms.
-  return (seconds ? 1000 * Number(seconds) : steps.at(-1)?.at ?? Infinity) +
-    0.5;
+  return (at ?? steps.at(-1)?.at ?? Infinity) + ROUNDING;
 }
 
 const numbersIn = (value: unknown): string[] =>

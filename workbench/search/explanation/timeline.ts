@@ -14,12 +14,13 @@ import {
   VERBOSE,
 } from "./details.ts";
 import { actsOnMessage, type Deviation } from "./deviations.ts";
-import { type MessageIndex, partyOf } from "./message_index.ts";
+import { type MessageIndex, partyOf, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts } from "./scores.ts";
 import { FEW_FAULTS, type MomentSelection } from "./select_moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
 import { isDestructive } from "./state_changes.ts";
+import { omissionsAt } from "./backbone.ts";
 
 /** The number of characters of a message's fields. */
 const MAX_FIELDS = 150;
@@ -58,10 +59,22 @@ export function timelineOf(
   isMinimal: boolean,
   found?: FoundDamage,
 ): TimelineEntry[] {
-  const { all, major } = selection;
+  const { all, major, backbone: { offender: node } } = selection;
+  const omissions = [major, all].map((shown) =>
+    omissionsAt(node, shown, facts.index)
+  );
+  const omissionOf = (copies: readonly Moment[]): Partial<TimelineEntry> => {
+    const [count, verboseCount] = omissions.map((counts) =>
+      copies.reduce((sum, moment) => sum + (counts.get(moment) ?? 0), 0)
+    );
+    return node && count + verboseCount > 0
+      ? { omission: { node, count, verboseCount } }
+      : {};
+  };
   const moments = [...all].toSorted((a, b) => a.index - b.index);
   const entries = facts.index.lines(moments).map((copies) => ({
     ...momentEntry(copies, facts, selection),
+    ...omissionOf(copies),
     ...found && copies.includes(found.moments[0]) && { damage: found.damage },
     ...!copies.some((moment) => major.has(moment)) && { isMinor: true },
   }));
@@ -87,6 +100,7 @@ function faultsOnPath(
       isKill(a) - isKill(b)
     ).slice(-MAX_UNPROVEN_FAULTS);
   return deviations.flatMap((deviation, position): TimelineEntry[] => {
+    if (deviation.at > end + ROUNDING) return [];
     const entry = faultEntry(deviation, position);
     const touches = (moments: ReadonlySet<Moment>) =>
       deviation.touched.some((moment) => moments.has(moment));

@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { formatTime, type TimelineEntry } from "@glomers/analysis/explanation";
+import {
+  formatTime,
+  omissionNote,
+  type TimelineEntry,
+} from "@glomers/analysis/explanation";
 
 /** The places to which the steps of a path can link. */
 export interface StepLinks {
@@ -46,7 +50,7 @@ export function PathStep(
         <p>
           {fault !== undefined && <b>{`Fault ${fault}: `}</b>}
           {entry.damage && <b>Damaging step:&nbsp;</b>}
-          <LinkedText text={text} editor={editor} />
+          <LinkedText text={text + omissionNote(entry)} editor={editor} />
         </p>
         {details.map((detail, i) => (
           <p key={i} class="path-detail">
