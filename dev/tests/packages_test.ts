@@ -237,3 +237,25 @@ Deno.test("property tests import fast-check through the module that seeds it", (
     ["dev/test_support/fast_check.ts"],
   );
 });
+
+Deno.test("packages: a folder of the cluster imports only those below it in its README", () => {
+  const cluster = "workbench/cluster/";
+  const folders = read(`${cluster}README.md`).match(/(?<=^- `)\w+\//gm)!;
+  const rankOf = (path: string): number =>
+    folders.findIndex((folder) => path.startsWith(cluster + folder));
+  const isInside = (path: string): boolean =>
+    path.startsWith(cluster) && !isTest(path);
+  assert.deepEqual(
+    modules.filter((path) => isInside(path) && rankOf(path) < 0),
+    [],
+  );
+  assert.deepEqual(
+    importsWhere(
+      sources,
+      (importer, target) =>
+        isInside(target) && rankOf(target) < rankOf(importer) &&
+        target !== `${cluster}options/run_options.ts`,
+    ),
+    [],
+  );
+});

@@ -10,7 +10,7 @@ export {
   type FaultPlan,
   FOCUSES,
 } from "../nemeses/adversary/fault_plan.ts";
-export { faultCycles, faults } from "../nemeses/by_name.ts";
+export { faultCycles, faults, nemeses } from "../nemeses/by_name.ts";
 export {
   type FaultScript,
   FaultScriptError,
