@@ -128,12 +128,11 @@ function withRepliesInline(
     );
     const request: TimelineEntry | undefined = entries[position];
     if (
-      plainReply && !entry.damage && !entry.omission?.count &&
-      request?.to?.length === 1
+      plainReply && !entry.damage && request?.to?.length === 1
     ) {
       entries[position] = {
         ...request,
-        text: `${request.text} ⇒ ${plainReply.label}`,
+        text: `${request.text} ⇒ ${plainReply.label}${omissionNote(entry)}`,
       };
     } else entries.push(entry);
   }
