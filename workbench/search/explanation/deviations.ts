@@ -27,8 +27,7 @@ export interface Deviation {
   readonly evidence: CitedEvents;
   /** What a fault of `--nemesis` did. */
   readonly details?: readonly string[];
-  /** The nodes that it killed. */
-  readonly killed?: readonly string[];
+  readonly killsNodes?: boolean;
   /** The steps that begin it. A fault of `--nemesis` has none. */
   readonly steps: readonly FaultStep[];
   /** The few moments that show its effect. */
@@ -252,7 +251,7 @@ function describeOther(
       return {
         ...common,
         text,
-        killed: [step.node],
+        killsNodes: true,
         ...nodeOutageOf(fault, step.node, index),
       };
     }

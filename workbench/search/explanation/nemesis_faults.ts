@@ -52,8 +52,7 @@ export function nemesisFaultsOf(
           ),
         },
         steps: [],
-        killed: periods.filter(({ kind }) => kind?.effect === "stops-nodes")
-          .flatMap(victimsOf),
+        killsNodes: periods.some(({ kind }) => kind?.effect === "stops-nodes"),
         effects: [],
         touched: index.moments.filter((moment) =>
           periods.some((period) => isHindered(moment, period))

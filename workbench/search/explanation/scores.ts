@@ -24,16 +24,7 @@ const OTHER_OPERATION = 0.6;
 /** The amounts that are added to the relevance of a moment. */
 const BONUS = {
   nearFault: 0.4,
-  firstAfterRestart: 1.2,
   storesValue: 0.5,
-  /** For the origin of other data in a message that stored an affected value. */
-  storedAlongside: 0.6,
-  carriesValue: 0.2,
-  /** For a change of the place that holds an affected value on some node. */
-  samePlace: 0.6,
-  /** For an unusual event at a node that has stored an affected value. */
-  rareAtHolder: 1,
-  rareKind: 0.25,
   rareLoss: 0.3,
 };
 
@@ -104,76 +95,30 @@ function startUpOf({ index, deviations }: FailureFacts): Set<Moment> {
 }
 
 /**
- * Returns the first message of each type that a node sent after its last restart.
- * If its variables are unknown, only these messages show what it forgot.
+ * Returns the moments that stored an affected value. At a node without visible
+ * variables, the first message with such a value counts instead.
  */
-function firstAfterRestarts(
-  { index, deviations, symptom }: FailureFacts,
+function storesOf(
+  candidates: readonly Moment[],
+  { index, symptom: { values } }: FailureFacts,
 ): Set<Moment> {
-  const kills = new Map(
-    deviations.flatMap(({ at, killed = [] }) =>
-      killed.filter((node) =>
-        at <= symptom.end && !index.nodesWithVariables.has(node)
-      ).map((node) => [node, at] as const)
+  const byNode = Map.groupBy(
+    candidates.filter(({ node }) => !isClient(node)),
+    ({ node }) => node,
+  );
+  return new Set(
+    [...byNode].flatMap(([node, moments]) =>
+      index.nodesWithVariables.has(node)
+        ? moments.filter((moment) =>
+          index.changesIn(moment).some(({ after }) =>
+            values.some((value) => contains(after, value))
+          )
+        )
+        : moments.find((moment) =>
+          values.some((value) => value.test(index.payloadOf(moment)))
+        ) ?? []
     ),
   );
-  const later = index.moments.filter(({ message }) =>
-    message && index.sentAt(message) > (kills.get(message.src) ?? Infinity)
-  );
-  const byType = Map.groupBy(
-    later,
-    ({ message }) => `${message?.src} ${message?.type}`,
-  );
-  return new Set(byType.values().map(([first]) => first));
-}
-
-/** Returns the bonus of each moment for its relation to the affected values. */
-function valueBonuses(
-  candidates: readonly Moment[],
-  { index, flow, symptom: { values } }: FailureFacts,
-): Map<Moment, number> {
-  const storesIn = (moment: Moment) =>
-    index.changesIn(moment).filter(({ after }) =>
-      values.some((value) => contains(after, value))
-    );
-  const places = new Set(
-    candidates.flatMap(storesIn).map(({ path }) => `${path}`),
-  );
-  const typeOf = ({ node, message }: Moment) => `${node} ${message?.type}`;
-  const byType = Map.groupBy(candidates, typeOf);
-  // Only the first event of each type counts, as the later ones are routine.
-  const seen = new Set<string>();
-  const holders = new Set<string>();
-  const bonuses = new Map<Moment, number>();
-  for (const moment of candidates) {
-    const { node, message } = moment;
-    const carries = values.some((value) => value.test(index.payloadOf(moment)));
-    const stores = index.nodesWithVariables.has(node)
-      ? storesIn(moment).length > 0
-      : carries && !isClient(node) && !holders.has(node);
-    if (stores) {
-      holders.add(node);
-      bonuses.set(moment, BONUS.storesValue);
-      for (const source of flow.sourcesOf(moment)) {
-        bonuses.set(source, BONUS.storedAlongside);
-      }
-    } else if (
-      index.changesIn(moment).some(({ path }) => places.has(`${path}`))
-    ) {
-      bonuses.set(moment, BONUS.samePlace);
-    } else if (carries) bonuses.set(moment, BONUS.carriesValue);
-    else if (
-      holders.has(node) && message && !isClient(message.src) &&
-      !seen.has(typeOf(moment))
-    ) {
-      seen.add(typeOf(moment));
-      bonuses.set(
-        moment,
-        BONUS.rareAtHolder / Math.sqrt(byType.get(typeOf(moment))?.length ?? 1),
-      );
-    }
-  }
-  return bonuses;
 }
 
 /** @param essential the moments that are shown in any case */
@@ -195,7 +140,7 @@ export function scoresOf(
     (moment.message !== undefined || index.isNotable(moment) ||
       moment.trigger === "timer" && triggers.has(moment))
   );
-  const bonuses = valueBonuses(candidates, facts);
+  const stores = storesOf(candidates, facts);
   const backward = spreadBackward(
     [...weighted(essential, 1), ...weighted(otherExchanges, OTHER_OPERATION)],
     index,
@@ -213,11 +158,10 @@ export function scoresOf(
     ],
     index,
   );
-  const afterRestarts = firstAfterRestarts(facts);
   const startUp = startUpOf(facts);
   const isUnrelatedClient = (moment: Moment) =>
     (isClient(moment.node) ||
-      isClient(moment.message?.src ?? "") && !bonuses.has(moment)) &&
+      isClient(moment.message?.src ?? "") && !stores.has(moment)) &&
     !otherExchanges.includes(moment) && !triggers.has(moment);
   const scores = new Map<Moment, number>();
   for (
@@ -228,17 +172,13 @@ export function scoresOf(
     for (const moment of group) {
       const changes = index.changesIn(moment);
       const hasEffect = changes.length > 0 || moment.logs.length > 0;
-      let score = [backward, forward, bonuses].reduce(
-        (sum, part) => sum + (part.get(moment) ?? 0),
-        0,
-      );
-      if (afterRestarts.has(moment)) score += BONUS.firstAfterRestart;
+      let score = (backward.get(moment) ?? 0) + (forward.get(moment) ?? 0);
+      if (stores.has(moment)) score += BONUS.storesValue;
       if (score === 0 && !hasEffect) continue;
-      score += rarity * BONUS.rareKind;
       if (changes.some(isDestructive)) score += rarity * BONUS.rareLoss;
       if (!hasEffect) score *= PENALTY.changesNothing;
       if (
-        !index.isNotable(moment) && !afterRestarts.has(moment) &&
+        !index.isNotable(moment) &&
         !triggers.has(moment)
       ) score *= PENALTY.repetition;
       if (startUp.has(moment)) score *= PENALTY.startUp;

@@ -16,7 +16,7 @@ import { contains } from "./symptom.ts";
 import { type Backbone, backboneOf } from "./backbone.ts";
 
 /** The number of lines for moments, and the number that each fault adds. */
-const BASE_LINES = 20;
+const BASE_LINES = 17;
 const LINES_PER_FAULT = 2;
 /** The number of lines that include the minor moments. */
 const VERBOSE_LINES = 80;

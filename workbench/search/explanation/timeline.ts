@@ -91,7 +91,7 @@ function faultsOnPath(
   isMinimal: boolean,
 ): TimelineEntry[] {
   const outages = deviations.filter((fault) => !actsOnMessage(fault));
-  const isKill = ({ killed = [] }: Deviation) => Number(killed.length > 0);
+  const isKill = ({ killsNodes = false }: Deviation) => Number(killsNodes);
   const shown = deviations.length <= FEW_FAULTS
     ? deviations
     : isMinimal
