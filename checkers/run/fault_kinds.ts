@@ -113,7 +113,10 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   },
 ];
 
-/** The effect of a nemesis that drops or delays messages by its own rule. */
+/**
+ * The effect of a nemesis that drops or delays messages by its own rule. One event
+ * records the start, and another has the link of the first affected message.
+ */
 export const DISTURBANCE = "disturb";
 
 /** The kinds that a fault script can inject, in which a step is named like its event. */

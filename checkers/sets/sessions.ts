@@ -152,8 +152,8 @@ export function checkCounterSessions(history: History): CheckResult {
         return;
       }
       if (op.f !== "read") return;
-      reads++;
       const { own, ownNegative, last } = session;
+      if (own !== 0n || last !== undefined) reads++;
       const least = own + negative - ownNegative;
       const most = own + positive - (own - ownNegative);
       const report = (problem: string, details: string, earlier: Op[]) => {

@@ -34,7 +34,10 @@ Deno.test("convergence: equal final reads pass regardless of earlier reads", () 
     [true, [["r", 1, 7], ["r", 2, null]]],
     [true, [["r", 1, 7], ["r", 2, null]]],
   ));
-  assert.deepEqual(result, { valid: true });
+  assert.deepEqual(result, {
+    valid: true,
+    applied: { "check-convergence": 1 },
+  });
 });
 
 Deno.test("convergence: a divergent key is reported with both values", async (t) => {

@@ -64,7 +64,15 @@ export function recordedVictim(
     },
     disturb(disturbance) {
       record(DISTURBANCE, null);
-      return victim.disturb(disturbance);
+      let hasStruck = false;
+      return victim.disturb((src, dest) => {
+        const fate = disturbance(src, dest);
+        if (fate && !hasStruck) {
+          hasStruck = true;
+          record(DISTURBANCE, { src, dest });
+        }
+        return fate;
+      });
     },
   };
 }

@@ -33,7 +33,10 @@ import { abortDraft, fatalProblem, survivesAbort } from "./verdict/aborted.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall, violationsFirst } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
-import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
+import {
+  idleDisturbanceNotes,
+  weakPartitionNotes,
+} from "./verdict/mild_faults.ts";
 import { stopNotes } from "./verdict/stop_notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
@@ -122,6 +125,7 @@ export function evaluateRun(
     notes: [
       ...outcome.skippedFaultNotes,
       ...valid === true ? weakPartitionNotes(outcome, options) : [],
+      ...valid === true ? idleDisturbanceNotes(outcome) : [],
       ...stops,
       ...valid === false
         ? powerLossNotes(

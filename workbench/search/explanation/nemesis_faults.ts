@@ -28,12 +28,12 @@ export function nemesisFaultsOf(
     .filter(({ begin }) => begin.fault !== undefined && !isEmptyFault(begin));
   return [...Map.groupBy(numbered, ({ begin }) => begin.fault).values()].map(
     (periods) => {
-      const [{ f, kind, begin, end }] = periods;
+      const [{ f, kind, begin }] = periods;
       const victims = periods.flatMap(victimsOf);
       const nodes = nodeIds.filter((id) => victims.includes(id));
       const effects = describeFaults(periods.filter(({ kind }) => kind), nodes);
       const at = begin.time / 1e6;
-      const until = end && end.time / 1e6;
+      const until = endOf(periods);
       const place = nodes.length > 0 ? nodes.join(", ") : "the cluster";
       const ending = until === undefined
         ? "the end of the run"
@@ -64,6 +64,18 @@ export function nemesisFaultsOf(
       };
     },
   );
+}
+
+/** A custom fault need not record its end, and then ends with its effects. */
+function endOf(
+  [first, ...effects]: readonly FaultPeriod[],
+): number | undefined {
+  const isOpen = !first.kind && !first.end && effects.length > 0;
+  const last = (isOpen ? effects : [first, ...effects]).reduce(
+    (time, { end }) => Math.max(time, end?.time ?? Infinity),
+    0,
+  );
+  return last < Infinity ? last / 1e6 : undefined;
 }
 
 /** Checks whether a message met a blocked link or a node that was down. */

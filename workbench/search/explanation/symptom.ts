@@ -76,7 +76,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
     : undefined;
   const exchanges = [...told, ...witness ? [witness] : []].flatMap((
     operation,
-  ) => exchangesOf(operation, index));
+  ) => exchangesOf(operation, text, index));
   const times = [...exchanges, ...triggers].map(({ time }) => time);
   const end = isOpenEnded || times.length === 0 ? Infinity : Math.max(...times);
   const others = operations.filter((operation) =>
@@ -86,7 +86,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
   return {
     exchanges,
     otherExchanges: others.slice(-2 * MAX_OPERATIONS)
-      .flatMap((operation) => exchangesOf(operation, index).slice(0, 2)),
+      .flatMap((operation) => exchangesOf(operation, text, index)),
     triggers: [...triggers, ...firstException(index, end)],
     values,
     namedValues: isStall ? [] : patternsOf(numbersIn(text)),
@@ -147,6 +147,7 @@ function citedBy(
 /** Returns the arrivals of an operation's requests and of their replies. */
 function exchangesOf(
   { invoke, complete }: Operation,
+  findingText: string,
   index: MessageIndex,
 ): Moment[] {
   const isAt = ({ message }: Moment, time: number) =>
@@ -165,6 +166,7 @@ function exchangesOf(
     simultaneous.at(0);
   if (request === undefined) return [];
   // An operation may consist of several requests, such as a poll and a commit.
+  // The later ones count if it failed, or if the finding mentions them.
   const end = (complete?.time ?? Infinity) / 1e6;
   const next = index.record.history.slice((complete ?? invoke).index + 1).find((
     { process },
@@ -175,7 +177,9 @@ function exchangesOf(
   );
   const isPart = (message: RecordedMessage) =>
     index.bodyOf(message).msg_id === index.bodyOf(request).msg_id ||
-    index.sentAt(message) < limit;
+    index.sentAt(message) < limit &&
+      (complete?.type !== "ok" ||
+        findingText.includes(message.type.split("_")[0]));
   return index.moments.filter(({ message }) =>
     message?.src === request.src && message.id >= request.id && isPart(message)
   ).flatMap((moment) => index.exchangeOf(moment))

@@ -34,6 +34,12 @@ const TIE_BREAK = 1e-6;
  */
 const EXTENSION = 10;
 
+/**
+ * The largest latency that may become a run's normal one, in mean latencies. A
+ * longer one comes from a fault, which must remain visible as a step.
+ */
+const MAX_JITTER = 5;
+
 /** What happened to a message between servers. */
 interface Journey {
   readonly message: RecordedMessage;
@@ -87,7 +93,7 @@ export function explicitRuns(
   const bases = isConstant || latencies.length === 0 ? [run.latencyMs] : [
     Number(median(latencies).toPrecision(2)),
     Math.floor(1000 * latencies.reduce((a, b) => Math.min(a, b))) / 1000,
-  ];
+  ].map((ms) => ms > MAX_JITTER * run.latencyMs ? run.latencyMs : ms);
   const faults = [
     ...run.faultScript?.steps.filter((step) => !("message" in step)) ?? [],
     ...convertsNemeses ? nemesisSteps(record.history, run.nodeIds) : [],

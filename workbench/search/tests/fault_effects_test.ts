@@ -11,20 +11,21 @@ import {
 import { simulate } from "@glomers/cluster/run";
 import { DiskError, type Program } from "@glomers/maelstrom";
 import { assertMentions } from "@glomers/test-support";
-import { sequentialRunner } from "@glomers/test-support/runs";
+import { completeRun, sequentialRunner } from "@glomers/test-support/runs";
 import { parseSearchSpace } from "../fuzz/fuzz_flags.ts";
 import { drawJob, measuringJob } from "../fuzz/swarm.ts";
 import { reduceFailure } from "../reduce_failure.ts";
 import { fixedLeader } from "./unavailable_nodes.ts";
+import { explicitRuns } from "../shrink/explicit_steps.ts";
 
 type Action = (cluster: Parameters<Nemesis>[0]) => void;
 
 /** Registers a user's nemesis whose events say nothing, and returns its path. */
-function custom(f: string, begin: Action, end: Action = () => {}): string {
+function custom(f: string, begin: Action, end?: Action): string {
   const path = `/fault_effects/${f}.ts`;
   nemeses.add(path, (cluster) => ({
     begin: () => ({ f, value: null, apply: () => begin(cluster) }),
-    end: () => ({ f: "over", value: null, apply: () => end(cluster) }),
+    end: () => end && ({ f: "over", value: null, apply: () => end(cluster) }),
   }));
   return path;
 }
@@ -126,6 +127,7 @@ Deno.test("fault effects: the path marks a user's fault by its name", async () =
     fault
   );
   assertMentions(fault.text, "reboot", "n0");
+  assert.equal(Math.round(fault.until! - fault.at), 100);
   assert.deepEqual([others, explanation.randomChoices], [[], []]);
 });
 
@@ -176,3 +178,43 @@ for (const row of FAULT_ROWS.filter(({ role }) => role === "claim")) {
     }
   });
 }
+
+Deno.test("fault effects: a disturbance that affected no message gets a note", async () => {
+  const notesWith = async (delay: number) => {
+    const path = custom("lag", (cluster) => cluster.disturb(() => delay));
+    return (await simulate(parseRun(words(`--nemesis ${path}`)), fixedLeader))
+      .notes;
+  };
+  assertMentions((await notesWith(0)).join(), "lag.ts");
+  assert.deepEqual(await notesWith(5), []);
+});
+
+Deno.test("fault effects: the delay of a fault never becomes the normal latency", async () => {
+  const path = custom("crawl", (cluster) => cluster.disturb(() => 300));
+  const run = parseRun(
+    words(
+      `--nemesis ${path} --nemesis-interval 0.5 --latency 2 --latency-dist uniform`,
+    ),
+  );
+  const { events } = await sequentialRunner(fixedLeader).run({
+    run,
+    want: "events",
+  });
+  assert.ok(
+    Math.max(
+      ...explicitRuns(run, events!, []).map(({ latencyMs }) => latencyMs),
+    ) <= 4,
+  );
+});
+
+Deno.test("fault effects: the report's settings name the standing faults", async () => {
+  const { document } = await completeRun(
+    parseRun(words("--p-loss 0.0005 --clock-skew 5")),
+    fixedLeader,
+  );
+  const [loss, ...others] = document.settings.flatMap(({ fault }) =>
+    fault ?? []
+  );
+  assertMentions(loss, "0.05%");
+  assert.equal(others.length, 1);
+});

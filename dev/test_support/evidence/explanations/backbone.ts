@@ -9,13 +9,20 @@ import {
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
 import { type Finding, plain, traitsOf } from "@glomers/checkers/findings";
-import { type History, type Op, pairs } from "@glomers/checkers/history";
+import { type History, type Pair, pairs } from "@glomers/checkers/history";
 import { type JournalEvent } from "@glomers/cluster";
 import { timeOf } from "../recorded.ts";
 import { type Problem } from "../verify.ts";
 import { isClient } from "./statement.ts";
 
 const ROUNDING = 1e-5;
+
+/** A path, the IDs of its messages, and the run's events without the set-up. */
+interface Path {
+  readonly entries: readonly TimelineEntry[];
+  readonly shown: ReadonlySet<number>;
+  readonly journal: readonly JournalEvent[];
+}
 
 const isAt = (a: number, b: number): boolean => Math.abs(a - b) <= ROUNDING;
 
@@ -27,122 +34,128 @@ const idsOf = ({ message, text }: TimelineEntry): number[] =>
     );
 
 const isDelivery = ({ type, packet }: JournalEvent, node?: string): boolean =>
-  type === "recv" && packet.dest === node &&
-  !(isClient(packet.src) && ["init", "topology"].includes(packet.body.type));
+  type === "recv" && packet.dest === node;
 
 /** @param finding the finding that the user sees above the path */
 export function verifyBackbone(
   explanation: Explanation,
   finding: Finding,
   history: History,
-  journal: readonly JournalEvent[],
+  events: readonly JournalEvent[],
 ): Problem[] {
-  const path = shownEntries(explanation);
-  const shown = new Set(path.flatMap(idsOf));
-  const isShown = ({ packet }: JournalEvent): boolean => shown.has(packet.id);
-  const reasons: string[] = [];
-
-  /** Checks for the timer or the last delivery before a position in the journal. */
-  const hasStimulus = (
-    node: string,
-    time: number,
-    position: number,
-  ): boolean => {
-    const earlier = journal.slice(0, position).filter((event) =>
-      isDelivery(event, node)
-    );
-    // Messages that arrive together, or during a pause, are handled one by one.
-    return earlier.length === 0 || isShown(earlier.at(-1)!) ||
-      path.some((entry) =>
-        isAt(entry.at, time) && !entry.isLost &&
-        (entry.to?.includes(node) ??
-          (entry.node === node && entry.text.includes("timer")))
-      );
-  };
-  const sentAt = (event: Op, party: "src" | "dest"): JournalEvent[] =>
-    journal.filter(({ type, time, packet }) =>
-      type === "send" && isAt(time, timeOf(event)) &&
-      packet[party] === event.node &&
-      isClient(party === "src" ? packet.dest : packet.src) &&
-      !/^(init|topology)/.test(packet.body.type)
-    );
-
-  const told = finding.steps.flatMap(({ operation, isContext }) =>
-    isContext ? [] : operation ?? []
+  const entries = shownEntries(explanation);
+  const journal = events.filter(({ packet }) =>
+    !/^(init|topology)(_ok)?$/.test(packet.body.type)
   );
-  const operationsAt = (indices: readonly number[]) =>
+  const path = { entries, journal, shown: new Set(entries.flatMap(idsOf)) };
+  const operationsAt = (indices: readonly number[]): Pair[] =>
     pairs(history).filter(({ invoke, complete = invoke }) =>
       indices.includes(invoke.index) || indices.includes(complete.index)
     );
-  for (const { invoke, complete } of operationsAt(told)) {
-    const requests = sentAt(invoke, "dest");
-    const replies = complete && requests.length > 0
-      ? sentAt(complete, "src").filter(({ packet }) =>
-        requests.some((request) => request.packet.src === packet.dest)
-      )
-      : [];
-    if (
-      [requests, replies].some((sent) => sent.length > 0 && !sent.some(isShown))
-    ) {
-      reasons.push(`it lacks a message of operation ${invoke.index}`);
-    } else if (
-      replies.length > 0 &&
-      !replies.some((reply) =>
-        hasStimulus(reply.packet.src, reply.time, journal.indexOf(reply))
-      )
-    ) {
-      reasons.push(
-        `it lacks the event before the reply to operation ${invoke.index}`,
-      );
-    }
-  }
-
-  const { at } = finding;
-  if (at !== undefined) {
-    const position = journal.findLastIndex(({ time }) => time <= at) + 1;
-    const nodes = plain(finding.headline).match(/\bn\d+\b/g) ?? [];
-    if (
-      nodes.length > 0 && !nodes.some((node) => hasStimulus(node, at, position))
-    ) {
-      reasons.push("it lacks the event before the violation");
-    }
-  }
-
-  const { category, needsFinalReads } = traitsOf(finding);
-  const cited = operationsAt([...told, ...finding.operations]);
-  // A value that is missing at the end, or a missing reply, has no such moment.
-  const isDated = at !== undefined ||
-    !needsFinalReads && cited.some(({ complete }) => complete?.type === "ok");
-  if (category === "safety" && isDated) {
-    const end = at ??
-      Math.max(
-        ...cited.map(({ invoke, complete = invoke }) => timeOf(complete)),
-      );
-    if (path.some((entry) => entry.at > end + ROUNDING)) {
-      reasons.push("it continues after the violation");
-    }
-    const last = path.at(-1);
-    const node = path.find(({ omission }) => omission)?.omission?.node ??
-      (isClient(last?.node ?? "")
-        ? last?.from
-        : last?.to?.length === 1
-        ? last.node
-        : undefined);
-    const omitted = journal.filter((event) =>
-      isDelivery(event, node) && !isShown(event) && event.time < (last?.at ?? 0)
-    ).length;
-    const admitted = path.reduce((sum, { omission }) =>
-      sum + (omission?.count ?? 0), 0);
-    if (admitted < omitted) {
-      reasons.push(
-        `it omits ${omitted} messages to ${node}, but mentions ${admitted}`,
-      );
-    }
-  }
-  return reasons.map((reason) => ({
+  const told = finding.steps.flatMap(({ operation, isContext }) =>
+    isContext ? [] : operation ?? []
+  );
+  const end = endOf(finding, operationsAt([...told, ...finding.operations]));
+  return [
+    ...operationsAt(told).map((operation) => flawOfOperation(path, operation)),
+    flawOfViolation(path, finding),
+    end === undefined ? undefined : flawOfEnd(path, end),
+  ].filter((reason) => reason !== undefined).map((reason) => ({
     rule: "event",
     where: "the path",
     text: plain(finding.headline),
     reason,
   }));
+}
+
+/** Checks for the timer or the last delivery before a position in the journal. */
+function hasStimulus(
+  { entries, shown, journal }: Path,
+  node: string,
+  time: number,
+  position: number,
+): boolean {
+  const last = journal.slice(0, position).findLast((event) =>
+    isDelivery(event, node)
+  );
+  // Messages that arrive together, or during a pause, are handled one by one.
+  return last === undefined || shown.has(last.packet.id) ||
+    entries.some((entry) =>
+      isAt(entry.at, time) && !entry.isLost &&
+      (entry.to?.includes(node) ??
+        (entry.node === node && entry.text.includes("timer")))
+    );
+}
+
+function flawOfOperation(
+  path: Path,
+  { invoke, complete = invoke }: Pair,
+): string | undefined {
+  const sent = path.journal.filter(({ type }) => type === "send");
+  const isShown = ({ packet }: JournalEvent) => path.shown.has(packet.id);
+  // Several clients may begin at once, and some operations send no request.
+  const requests = sent.filter(({ time, packet: { src, dest } }) =>
+    isAt(time, timeOf(invoke)) && isClient(src) && dest === invoke.node
+  );
+  const isComplete = ({ packet: { src, body } }: JournalEvent): boolean => {
+    const reply = sent.find(({ time, packet }) =>
+      packet.dest === src && packet.body.in_reply_to === body.msg_id &&
+      time <= timeOf(complete) + ROUNDING
+    );
+    return reply === undefined ||
+      isShown(reply) &&
+        hasStimulus(
+          path,
+          reply.packet.src,
+          reply.time,
+          path.journal.indexOf(reply),
+        );
+  };
+  if (requests.length === 0 || requests.filter(isShown).some(isComplete)) {
+    return undefined;
+  }
+  return `it lacks the request of operation ${invoke.index}, its reply, or the event before that reply`;
+}
+
+function flawOfViolation(
+  path: Path,
+  { at, headline }: Finding,
+): string | undefined {
+  const nodes = plain(headline).match(/\bn\d+\b/g);
+  if (at === undefined || nodes === null) return undefined;
+  const position = path.journal.findLastIndex(({ time }) => time <= at) + 1;
+  return nodes.some((node) => hasStimulus(path, node, at, position))
+    ? undefined
+    : "it lacks the event before the violation";
+}
+
+/** Returns the time of a safety violation. A missing value or reply has none. */
+function endOf(finding: Finding, cited: readonly Pair[]): number | undefined {
+  const { category, needsFinalReads } = traitsOf(finding);
+  if (category !== "safety" || needsFinalReads) return undefined;
+  if (!cited.some(({ complete }) => complete?.type === "ok")) return finding.at;
+  return finding.at ??
+    Math.max(...cited.map(({ invoke, complete = invoke }) => timeOf(complete)));
+}
+
+function flawOfEnd(
+  { entries, shown, journal }: Path,
+  end: number,
+): string | undefined {
+  const last = entries.at(-1);
+  if (last === undefined || last.at > end + ROUNDING) {
+    return "it does not end with the violation";
+  }
+  const omissions = entries.flatMap(({ omission }) => omission ?? []);
+  const offender = omissions.at(0)?.node ??
+    (isClient(last.node ?? "") ? last.from : last.to?.at(-1) ?? last.node);
+  const omitted =
+    journal.filter((event) =>
+      isDelivery(event, offender) && !shown.has(event.packet.id) &&
+      event.time < last.at
+    ).length;
+  const admitted = omissions.reduce((sum, { count }) => sum + count, 0);
+  return admitted < omitted
+    ? `it omits ${omitted} messages to ${offender}, but mentions ${admitted}`
+    : undefined;
 }

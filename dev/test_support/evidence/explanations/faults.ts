@@ -122,7 +122,10 @@ export const FAULT_RULES: readonly SentenceRule[] = [
     const { events, entry } = statement;
     const values = JSON.stringify(events.map(({ value }) => value));
     return events.every(isFault) && isAt(statement, timeOf(events[0])) &&
-      isTime(until, entry.until === undefined ? Infinity : timeOf(events[1])) &&
+      isTime(
+        until,
+        entry.until === undefined ? Infinity : Math.max(...events.map(timeOf)),
+      ) &&
       (nodes === "the cluster" ||
         itemsOf(nodes).every((node) => values.includes(`"${node}"`)));
   }],

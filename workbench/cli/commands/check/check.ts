@@ -60,6 +60,7 @@ import { historiesOf, parsing } from "./source.ts";
 import { formatOutcomes } from "./verdict.ts";
 import { indent, inform, print } from "@glomers/terminal";
 import { formatIsolation } from "../../terminal/isolation_table.ts";
+import { describeApplied } from "@glomers/checkers/run";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -169,6 +170,7 @@ export function summaryOf(
     kinds,
     anomalyCounts: countAnomalies(kinds, verdict.checked),
     isolation: verdict.checked.isolation,
+    missingFaults: again?.missingFaults,
     appliedChecks: again?.appliedChecks ?? verdict.checked.applied,
     findings: explanation,
     notes,
@@ -305,6 +307,10 @@ function formatChecked(
   const rows = [
     ...row("history", `${source.name}, ${source.format}`),
     ...row("checked", [checker.name, ...requested].join(", ")),
+    ...row(
+      "checks",
+      describeApplied(again?.appliedChecks ?? verdict.checked.applied),
+    ),
     ...row("operations", formatOutcomes(outcomes)),
     ...isDetailed ? row("latency", formatQuantiles(latencies)) : [],
     ...isDetailed || offer.report === undefined ? row("results", folder) : [],

@@ -123,13 +123,17 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     );
     return 1;
   }
-  const remark = formatCaveats({
-    missingFaults: statistics.missingFaults(options.space.base.nemesis),
-    appliedChecks: totals.appliedChecks,
-  });
+  const missingFaults = statistics.missingFaults(options.space.base.nemesis);
+  const remark = formatCaveats({ ...totals, missingFaults });
   return await reportPass(
     context,
-    summary,
+    {
+      ...summary,
+      fields: {
+        ...summary.fields,
+        ...missingFaults.length > 0 && { missingFaults },
+      },
+    },
     `No failure found in ${countOf(totals.runs, "run")} (${
       seconds.toFixed(1)
     } s)${remark}.`,

@@ -44,8 +44,12 @@ Deno.test("summary: verdicts and conditions", async (t) => {
   const settings = [
     { name: "rate", value: "10" },
     { name: "latency", value: "20" },
-    { name: "p-loss", value: "0.05" },
-    { name: "p-duplicate", value: "0.0001" },
+    { name: "p-loss", value: "0.05", fault: "5% message loss" },
+    {
+      name: "p-duplicate",
+      value: "0.0001",
+      fault: "0.01% message duplication",
+    },
   ];
   const forgiven = runOf({ forgiven: { count: 3, of: 20 } });
   await wording.assert(

@@ -1,10 +1,12 @@
 /**
- * Detects partitions that are so mild that even a node program without fault
+ * Detects faults that are so mild that even a node program without fault
  * tolerance passes the run.
  *
  * @module
  */
+import { basename } from "pathe";
 import {
+  DISTURBANCE,
   type FaultPeriod,
   faultPeriods,
   kindBegunBy,
@@ -82,4 +84,20 @@ function isSplit(partition: FaultPeriod, nodes: readonly string[]): boolean {
     }
   }
   return reached.size < nodes.length;
+}
+
+/** Returns a note for each nemesis whose rules dropped or delayed no message. */
+export function idleDisturbanceNotes(
+  { history, faultKinds }: RunRecord,
+): string[] {
+  const events = history.filter(({ f, isEffect }) =>
+    f === DISTURBANCE && isEffect
+  );
+  return [...Map.groupBy(events, ({ fault }) => faultKinds[Number(fault)])]
+    .filter(([name, group]) =>
+      name && group.every(({ value }) => value === null)
+    )
+    .map(([name]) =>
+      `--nemesis ${basename(name)} dropped or delayed no message.`
+    );
 }
