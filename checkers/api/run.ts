@@ -42,8 +42,6 @@ export { answersRead, refusalLimit } from "../run/unreadable.ts";
 export {
   DISTURBANCE,
   type Effect,
-  FAULT_KINDS,
-  type FaultKind,
   kindBegunBy,
   kindEndedBy,
   kindOfNemesis,

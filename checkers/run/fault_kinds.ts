@@ -39,7 +39,7 @@ export interface FaultKind {
   };
 }
 
-export const FAULT_KINDS: readonly FaultKind[] = [
+const FAULT_KINDS: readonly FaultKind[] = [
   {
     begin: "start-partition",
     end: "stop-partition",
@@ -149,7 +149,7 @@ export const kindOfStep = (
 export const kindOfNemesis = (name: string): FaultKind | undefined =>
   RANDOM_KINDS.find(({ nemesis }) => nemesis?.name === name);
 
-/** Checks whether a nemesis may have one of some effects. An undescribed one may have any. */
+/** Checks whether a nemesis may have one of some effects. One without a row may have any. */
 export function mayHaveEffect(nemesis: string, ...effects: Effect[]): boolean {
   const kind = kindOfNemesis(nemesis);
   return kind === undefined || effects.includes(kind.effect);

@@ -66,6 +66,5 @@ export {
   CALM_VALUES,
   describeStandingFaults,
   FAULT_ROWS,
-  type FaultRow,
   standingFaultsOf,
 } from "../options/standing_faults.ts";

@@ -33,6 +33,8 @@ const TIE_BREAK = 1e-6;
  * the load, when steps no longer apply.
  */
 const EXTENSION = 10;
+/** Further seconds to try, because a finding can depend on the order of the final reads. */
+const SHIFTS = [1, 2, 3, 4];
 
 /**
  * The largest latency that may become a run's normal one, in mean latencies. A
@@ -137,6 +139,11 @@ export function explicitRuns(
   return [
     ...runs,
     ...runs.map((run) => ({ ...run, timeLimitSeconds, keepOps })),
+    ...SHIFTS.map((shift) => ({
+      ...runs[0],
+      timeLimitSeconds: timeLimitSeconds + shift,
+      keepOps,
+    })),
   ];
 }
 
