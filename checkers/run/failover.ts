@@ -27,10 +27,10 @@ function majorityOf(
   partition: readonly FaultPeriod[],
   nodes: readonly string[],
 ): string[] | undefined {
-  const reachableFrom = (node: string) =>
-    nodes.filter((other) =>
-      !partition.some((part) => unheardBy(node, part).includes(other))
-    );
+  const reachableFrom = (node: string) => {
+    const blocked = partition.flatMap((part) => unheardBy(node, part));
+    return nodes.filter((other) => !blocked.includes(other));
+  };
   return nodes.map(reachableFrom).find((group) =>
     2 * group.length > nodes.length &&
     group.every((member) => reachableFrom(member).join() === group.join())

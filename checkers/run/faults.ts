@@ -146,6 +146,7 @@ export function faultPeriods(history: History): FaultPeriod[] {
     if (f === "kill") {
       for (const node of namesIn(op.value)) {
         close(manualKey("resume", [node]), op);
+        if (op.isEffect) release("resume", node, op);
       }
     }
     const end = kindBegunBy(op)?.end;
@@ -263,7 +264,7 @@ export function unheardBy(
       ? value.map(String).filter((peer) => peer !== node)
       : [];
   }
-  return namesIn(new Map(Object.entries(value ?? {})).get(node));
+  return namesIn(Object(value)[node]);
 }
 
 /** Returns the nodes that `node` could not reach during a one-way partition. */

@@ -160,6 +160,8 @@ function faultFreeSince(history: History): Op | undefined {
     // Ignore nodes that exited on their own, because such an exit is not an
     // injected fault.
     .filter(({ begin }) => exitReasonOf(begin) === undefined)
+    // A custom fault that has ended may leave an effect, such as a cut link.
+    .filter(({ begin, end }) => !begin.isEffect || end !== undefined)
     .map(({ end }) => end);
   // Membership requests may take effect out of order, so a removed node is
   // known to be back only after the last addition.

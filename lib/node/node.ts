@@ -509,10 +509,10 @@ export class Node extends NodeCore implements RpcClient {
 
   /**
    * Exposes this node's state to the simulator, which checks it after every
-   * event (see `workbench/cluster/state/invariants/`). This method has no effect in a
-   * real process. Call it once, with an object that the program then updates in
-   * place. State of the kind `"log"` is drawn instead of checked (see "Showing
-   * a log" in `docs/library.md`).
+   * event (see `workbench/cluster/state/invariants/`). This method has no
+   * effect in a real process. Call it once, with an object that the program
+   * then updates in place. State of the kind `"log"` is drawn instead of
+   * checked (see "Showing a log" in `docs/library.md`).
    *
    * @param kind the name of the invariants that apply to the state
    *

@@ -146,8 +146,8 @@ export class Interpreter {
    *
    * @param marks additional fields of the event: the number of the fault
    * (`fault`), whether a fault script injected it (`byHand`), its cause
-   * (`why`), whether it is an effect of a custom fault (`isEffect`), the kind of kill (`kind`), and the outcome of a request by the
-   * nemesis
+   * (`why`), whether it is an effect of a custom fault (`isEffect`), the kind
+   * of kill (`kind`), and the outcome of a request by the nemesis
    */
   recordFault(
     f: string,

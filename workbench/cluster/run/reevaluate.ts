@@ -101,6 +101,7 @@ function repeatChecks(
       asMaelstrom: asMaelstrom([combined]),
     }),
     ...checks,
+    ...result.appliedChecks && { appliedChecks: checks.appliedChecks },
     stories: undefined,
     ...reported(replaceFindings(result, before, findings)),
   };

@@ -15,5 +15,7 @@ export {
 } from "../reduce_failure.ts";
 export { describeStop } from "../shrink/stop_reason.ts";
 export { explainAsItIs } from "../explain_as_it_is.ts";
-export type { ExplainedFailure } from "../explanation/explain_failure.ts";
-export { explainFailure } from "../explanation/explain_failure.ts";
+export {
+  type ExplainedFailure,
+  explainFailure,
+} from "../explanation/explain_failure.ts";

@@ -38,11 +38,11 @@ export function backboneOf(
       stimulusOf(moment, index) ?? []
     ),
   ];
-  const inOrder = moments.toSorted((a, b) => a.index - b.index);
+  const last = moments.toSorted((a, b) => a.index - b.index).at(-1);
   return {
     moments,
-    last: end < Infinity ? inOrder.at(-1) : undefined,
-    offender: inOrder.findLast(({ node }) => !isClient(node))?.node,
+    last: end < Infinity ? last : undefined,
+    offender: last && isClient(last.node) ? last.message?.src : last?.node,
   };
 }
 

@@ -1,8 +1,8 @@
 /**
- * Selects the moments that lead to a failure. Beyond the backbone, moments are ranked by how closely
- * they are linked to the wrong answer, to the affected values and to the faults,
- * and the best ones fill a fixed number of lines. The selection knows no
- * protocol, and it makes no claim about causes.
+ * Selects the moments that lead to a failure. Beyond the backbone, moments are
+ * ranked by how closely they are linked to the wrong answer, to the affected
+ * values and to the faults, and the best ones fill a fixed number of lines. The
+ * selection knows no protocol, and it makes no claim about causes.
  *
  * @module
  */

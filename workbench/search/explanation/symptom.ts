@@ -182,9 +182,19 @@ function exchangesOf(
         findingText.includes(message.type.split("_")[0]));
   return index.moments.filter(({ message }) =>
     message?.src === request.src && message.id >= request.id && isPart(message)
-  ).flatMap((moment) => index.exchangeOf(moment))
+  ).flatMap((moment) => withReply(moment, index))
     // The client ignored a reply that came after its timeout.
     .filter(({ node, time }) => !isClient(node) || time <= end + ROUNDING);
+}
+
+/** Adds the reply to a client's request, even if it was too long to record its ID. */
+function withReply(request: Moment, index: MessageIndex): Moment[] {
+  const exchange = index.exchangeOf(request);
+  if (exchange.length > 1) return exchange;
+  const next = index.moments.slice(request.index).find(({ node }) =>
+    node === request.message?.src
+  );
+  return next ? [request, next] : exchange;
 }
 
 /** Returns the last events of the node whose own behavior is the failure. */

@@ -218,3 +218,12 @@ Deno.test("fault effects: the report's settings name the standing faults", async
   assertMentions(loss, "0.05%");
   assert.equal(others.length, 1);
 });
+
+Deno.test("fault effects: an effect that outlasts its fault does not disable the check of recovery", async () => {
+  const path = custom("sever", isolate, () => {});
+  const { findings } = await simulate(
+    parseRun(words(`--recovers-within 1 --nemesis ${path}`)),
+    fixedLeader,
+  );
+  assert.equal(findings.at(0)?.type, "stuck");
+});
