@@ -40,6 +40,7 @@ export { checkRecovery, isServed } from "../run/recovery.ts";
 export { checkStats } from "../run/stats.ts";
 export { answersRead, refusalLimit } from "../run/unreadable.ts";
 export {
+  describeFaultKinds,
   DISTURBANCE,
   type Effect,
   kindBegunBy,

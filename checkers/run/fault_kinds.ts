@@ -154,3 +154,7 @@ export function mayHaveEffect(nemesis: string, ...effects: Effect[]): boolean {
   const kind = kindOfNemesis(nemesis);
   return kind === undefined || effects.includes(kind.effect);
 }
+
+/** Names some nemeses, as in `network partitions, node pauses`. */
+export const describeFaultKinds = (nemeses: readonly string[]): string =>
+  nemeses.map((name) => kindOfNemesis(name)?.nemesis?.label ?? name).join(", ");

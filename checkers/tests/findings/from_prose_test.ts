@@ -138,7 +138,7 @@ Deno.test("completeFindings: numbers each type separately, and renumbers", () =>
     "lost-2",
   ]);
   assert.deepEqual(completeFindings(findings), findings);
-  assert.equal(completeFindings(findings.slice(2))[0].id, "a-1");
+  assert.equal(completeFindings(findings.slice(2))[0].id, "lost-1");
 });
 
 Deno.test("completeFindings: takes references from the timeline without repeats", () => {

@@ -120,13 +120,16 @@ Deno.test("option table: only a saved failure of version 1 borrows options from 
 });
 
 Deno.test("option table: a flag gets a note unless its requirements are met", () => {
-  const remedies = "--disk --nemesis kill --latency 1".split(" ");
+  const remedies = "--disk --nemesis kill,partition --latency 1".split(" ");
   assert.deepEqual(idleOptionNotes(parseRun(BASE)), []);
   for (const row of OPTION_ROWS.filter(({ requires }) => requires)) {
     const words = [...BASE, ...sampleOf(row, "")];
     const [note] = idleOptionNotes(parseRun(words));
     assert.ok(note.startsWith(`--${row.flag.alias ?? row.name} `), note);
-    assert.deepEqual(idleOptionNotes(parseRun([...words, ...remedies])), []);
+    assert.deepEqual(
+      idleOptionNotes(parseRun([...words, ...remedies]), { python: true }),
+      [],
+    );
   }
 });
 

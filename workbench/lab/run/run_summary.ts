@@ -13,6 +13,7 @@ import {
   type SimulatedRun,
 } from "@glomers/cluster/options";
 import {
+  describeFaultKinds,
   describeMissingFaults,
   kindBegunBy,
   kindOfNemesis,
@@ -52,10 +53,6 @@ export const describeLatency = (
   latencyMs === 0
     ? "no latency"
     : `${latencyMs} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
-
-/** Describes fault kinds, such as `network partitions, node pauses`. */
-export const describeFaultKinds = (nemesis: readonly string[]): string =>
-  nemesis.map((name) => kindOfNemesis(name)?.nemesis?.label ?? name).join(", ");
 
 /**
  * Returns a note such as `No partition fault happened in this run` if some of the

@@ -18,7 +18,7 @@ import { latencies, type SimulatedRun } from "@glomers/cluster/options";
 import { faults } from "@glomers/cluster/faults";
 import { Field } from "../field.tsx";
 import { capital } from "@glomers/common";
-import { describeFaultKinds } from "../../run/run_summary.ts";
+import { describeFaultKinds } from "@glomers/checkers/run";
 
 type Change = (change: Partial<SimulatedRun>) => void;
 

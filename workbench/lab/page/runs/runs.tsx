@@ -10,9 +10,9 @@ import { type ListedRun, type Listing } from "@glomers/analysis";
 import { createPoller, SentenceText } from "@glomers/viewer";
 import { headlineWithoutFindings } from "@glomers/viewer/text";
 import { filterRuns, kindOf, type RunFilter } from "../../run/runs_filter.ts";
-import { describeFaultKinds } from "../../run/run_summary.ts";
 import { Frame } from "../frame.tsx";
 import { Shape } from "./run_shape.tsx";
+import { describeFaultKinds } from "@glomers/checkers/run";
 
 /** How often to poll the server for new runs, in ms. */
 const INTERVAL = 2000;
