@@ -141,7 +141,10 @@ function edgesOf(
 
 function dependenciesOf({ steps }: Instance): Dependency[] {
   if (!Array.isArray(steps)) return [];
-  return steps.map((step) => ({ ...step, next: step.next ?? step["value'"] }));
+  return steps.map((step) => ({
+    ...step,
+    next: "next" in step ? step.next : step["value'"],
+  }));
 }
 
 function membersOf(

@@ -80,3 +80,13 @@ export function nameOf(key: unknown): string {
 export const isNothing = (value: unknown) =>
   value === null || value === undefined ||
   (Array.isArray(value) && value.length === 0);
+
+/** Shortens a list without reordering it, and omits the relevant items last. */
+export function keepRelevant<T>(
+  items: readonly T[],
+  max: number,
+  isRelevant: (item: T) => boolean,
+): T[] {
+  let others = max - items.filter(isRelevant).length;
+  return items.filter((item) => isRelevant(item) || others-- > 0).slice(0, max);
+}

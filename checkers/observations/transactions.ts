@@ -1,9 +1,7 @@
 /**
- * Adds the check of what writes observed to the check of transactions.
- *
- * A write sees the latest version of its key, which need not be the version
- * that a read would return. It therefore counts as a read only at the levels
- * that make the two the same. Elsewhere, it must satisfy read committed.
+ * Adds the check of the previous values that writes report to the check of
+ * transactions. They count as reads at the same levels as the existence of a
+ * row does in `txn/rows/check_rows.ts`.
  *
  * @module
  */
@@ -18,11 +16,16 @@ import { hasNoDependencies } from "../txn/each_model.ts";
 import { type Analysis } from "../txn/levels/analysis.ts";
 import { type LevelOptions } from "../txn/levels/check_levels.ts";
 import { checkRwRegister } from "../txn/register/rw_register.ts";
-import { asReads, MARK } from "./as_reads.ts";
+import { asReads } from "./as_reads.ts";
 import { type Observation, OBSERVATIONS } from "./observation.ts";
-import { impossibleResult, limitResult } from "./results.ts";
+import { limitResult, unexplainedResult } from "../txn/rows/results.ts";
+import { say } from "../findings/sentence.ts";
 
-type Options = LevelOptions & { readonly initial?: unknown };
+type Options = LevelOptions & {
+  readonly initial?: unknown;
+  /** Whether strict mode set `initial`, which then says nothing about rows. */
+  readonly isInitialImplied?: boolean;
+};
 
 /** A level, with the observations that must satisfy it as reads. */
 type Pass = readonly [
@@ -45,17 +48,17 @@ function passesOf(model: string): readonly Pass[] {
     return [[model, ({ isRefused }) => !isRefused], ["read-committed", all]];
   }
   if (implies("read-committed")) return [["read-committed", all]];
-  // A key may be present because of a transaction that later fails.
-  return implies("read-uncommitted")
-    ? [["read-uncommitted", ({ seen }) => seen !== "present"]]
-    : [];
+  return implies("read-uncommitted") ? [["read-uncommitted", all]] : [];
 }
 
 /** Checks the reads and writes first, because their findings are more specific. */
 export function checkObservingTransactions(
   history: History,
-  options: Options,
+  requested: Options,
 ): CheckResult {
+  const { initial, isInitialImplied, hasRealTime } = requested;
+  const hasNoRows = initial === null && !isInitialImplied;
+  const options = { ...requested, rows: { hasNoRows, hasRealTime } };
   if (!history.some((op) => OBSERVATIONS in op)) {
     return checkRwRegisterFromInitial(history, options);
   }
@@ -88,26 +91,26 @@ function refine(
   history: History,
   model: string,
   analysis: Analysis,
-  { initial, hasRealTime = true }: Options,
+  { initial, rows }: Options,
 ): Analysis {
   /** The model that holds even if every observation is a read. */
   let proven: string | undefined;
   for (const [level, includes] of passesOf(model)) {
-    const rewritten = asReads(history, includes, hasRealTime);
+    const rewritten = asReads(history, includes);
     if (rewritten === undefined) {
       if (includes === all) return analysis;
       continue;
     }
     const result = checkRwRegister(
-      rewritten.history,
+      rewritten,
       {
         consistencyModels: [level],
+        rows,
         observe(_, found) {
           if (includes === all) proven = found.proven;
         },
       },
-      (value) => value !== MARK && mayBeInitial(value, initial),
-      (key) => !rewritten.unsetMarkers.has(key),
+      (value) => mayBeInitial(value, initial),
     );
     if (result.valid === true || hasNoDependencies(result)) continue;
     return {
@@ -123,4 +126,24 @@ function refine(
     ...analysis,
     proven: analysis.proven && (isStronger ? proven : model),
   };
+}
+
+/** Restates a violation in the rewritten history in terms of the original one. */
+function impossibleResult(
+  history: History,
+  model: string,
+  { findings = [] }: CheckResult,
+): CheckResult {
+  const [{ type, operations, steps }] = findings;
+  return unexplainedResult(history, model, {
+    operations: [
+      ...operations,
+      ...steps.flatMap(({ operation }) => operation ?? []),
+    ],
+    remarks: type === "garbage-read"
+      ? [
+        say`No transaction wrote the value that was found. If it is an initial value, state it with --initial.`,
+      ]
+      : [],
+  });
 }

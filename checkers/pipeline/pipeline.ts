@@ -118,7 +118,7 @@ export function openReadings(
  */
 function withInitial(options: ModelOptions, isStrict: boolean): ModelOptions {
   return isStrict && options.initial === undefined
-    ? { ...options, initial: null }
+    ? { ...options, initial: null, isInitialImplied: true }
     : options;
 }
 

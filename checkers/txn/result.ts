@@ -37,6 +37,13 @@ export interface TxnOptions {
   readonly consistencyModels: readonly string[];
   /** A function that receives the by-products of the check. */
   readonly observe?: AnalysisObserver;
+  /** What is known about the rows of a table before the history. */
+  readonly rows?: {
+    /** Whether no row existed. @default false */
+    readonly hasNoRows?: boolean;
+    /** Whether the order of the events can show that a row was missing. @default true */
+    readonly hasRealTime?: boolean;
+  };
 }
 
 /**

@@ -8,3 +8,4 @@ export { comparisons } from "./linearizations.ts";
 export { compare } from "./txn_comparison.ts";
 export { type Isolation, runDatabase } from "./txn_database.ts";
 export { type OracleModel, oracleModels } from "./txn_oracle.ts";
+export { tableCase } from "./table_orders.ts";

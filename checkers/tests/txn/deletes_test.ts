@@ -6,8 +6,6 @@ import {
   checkRwRegister,
   searchRwRegister,
 } from "../../txn/register/rw_register.ts";
-import { checkDeletes } from "../../txn/deletes/deletes.ts";
-import { transactions } from "../../txn/transactions.ts";
 import { Random } from "@glomers/common/random";
 import { assertVerified } from "@glomers/test-support/evidence";
 import { runDatabase } from "../oracles/txn_database.ts";
@@ -121,14 +119,14 @@ function sequential(...txns: Step[][]): History {
   );
 }
 
-Deno.test("deletes: a read of null after a later write names the write and the read", () => {
+Deno.test("deletes: a read of null after a later write names the delete, the write and the read", () => {
   const { valid, findings = [] } = checkRwRegister(
     sequential([["w", "x", null]], [["w", "x", 1]], [["r", "x", null]]),
     { consistencyModels: [] },
   );
   assert.equal(valid, false);
   assert.equal(findings[0].type, "unexplained-null");
-  assert.deepEqual(findings[0].steps.map((step) => step.operation), [3, 5]);
+  assert.deepEqual(findings[0].steps.map((step) => step.operation), [1, 3, 5]);
 });
 
 Deno.test("deletes: a transaction that reads its own delete does not read the initial state", () => {
@@ -172,18 +170,17 @@ Deno.test("deletes: a zero value that may mean a missing key is not called stale
   }
 });
 
-Deno.test("deletes: the order of commits supplies the sources in one attempt, at any level", () => {
+Deno.test("deletes: the order of commits proves strict serializability, at any level", () => {
   const isolation = "strict-serializable";
   const run = runDatabase({ isolation, seed: "order", write: "w", count: 300 });
-  const txns = transactions(withDeletes(run, "order", 0.5), "w");
-  for (const model of [isolation, "serializable", "snapshot-isolation"]) {
-    const { valid } = checkDeletes(txns, model, true, {
-      unique: ({ history }) => ({
-        result: checkRwRegister(history, { consistencyModels: [model] }),
-      }),
-      unambiguous: () => assert.fail(`the first attempt violated ${model}`),
-      stronger: () => undefined,
+  for (
+    const model of [isolation, "serializable", "snapshot-isolation", "causal"]
+  ) {
+    const proven: unknown[] = [];
+    checkRwRegister(withDeletes(run, "order", 0.5), {
+      consistencyModels: [model],
+      observe: (_, analysis) => proven.push(analysis.proven),
     });
-    assert.equal(valid, true);
+    assert.deepEqual(proven, [isolation]);
   }
 });

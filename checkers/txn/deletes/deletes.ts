@@ -1,5 +1,6 @@
 /**
- * Checks register transactions that delete keys.
+ * Checks register transactions that delete keys against the models that the
+ * solver does not decide, such as causal consistency and the session guarantees.
  *
  * Each delete is treated as the write of a unique value. A history satisfies a
  * model if and only if it does so for some choice of a source for each read of
@@ -15,8 +16,9 @@ import { prohibitedBy } from "../result.ts";
 import { type Transactions } from "../transactions.ts";
 import { type SourceChoice, SourceChoices } from "./choices.ts";
 import { Excerpts } from "./excerpts.ts";
-import { limitResult, unexplainedResult } from "./results.ts";
-import { type MayStartEmpty, type NullRead, nullReads } from "./sources.ts";
+import { limitResult, unexplainedResult } from "../rows/results.ts";
+import { type MayStartEmpty } from "../rows/table.ts";
+import { type NullRead, nullReads } from "./sources.ts";
 import { type Analysis } from "../levels/analysis.ts";
 import { isOutOfTime } from "../../util/deadline.ts";
 
@@ -38,15 +40,8 @@ export interface ModelResult extends Analysis {
   readonly anomalies?: Anomalies;
 }
 
-/** The checks on which the search relies. */
-export interface DeleteChecks {
-  /** Checks a history of unique writes. */
-  readonly unique: (txns: Transactions) => ModelResult;
-  /** Checks the original history, but ignores the ambiguous reads of null. */
-  readonly unambiguous: () => CheckResult;
-  /** Returns a valid result if a stronger model is proven to hold. */
-  readonly stronger: () => CheckResult | undefined;
-}
+/** Checks a history of unique writes. */
+type UniqueCheck = (txns: Transactions) => ModelResult;
 
 /**
  * Checks a history with deletes against a model.
@@ -57,11 +52,11 @@ export function checkDeletes(
   txns: Transactions,
   model: string,
   mayStartEmpty: MayStartEmpty,
-  checks: DeleteChecks,
+  check: UniqueCheck,
 ): CheckResult {
   const prohibited = prohibitedBy({ consistencyModels: [model] });
   const reads = nullReads(txns, prohibited, mayStartEmpty);
-  return new Search(txns, model, prohibited, reads, checks).run();
+  return new Search(txns, model, prohibited, reads, check).run();
 }
 
 /** The result of a check, with the transactions of each violation. */
@@ -86,7 +81,7 @@ class Search {
     private readonly model: string,
     private readonly prohibited: ReadonlySet<string>,
     private readonly reads: readonly NullRead[],
-    private readonly checks: DeleteChecks,
+    private readonly check: UniqueCheck,
   ) {
     this.#excerpts = new Excerpts(txns, reads);
     this.#work = WORK_LIMIT + FULL_CHECKS * txns.key.length;
@@ -94,29 +89,21 @@ class Search {
 
   run(): CheckResult {
     const choices = new SourceChoices(this.reads, (work) => this.#spend(work));
-    let proposal = choices.next();
-    let attempt = proposal && "choice" in proposal
-      ? this.#check(proposal.choice)
-      : undefined;
-    if (attempt?.result.valid === true) return attempt.result;
-    // A violation that needs no choice of sources has the clearer explanation.
-    const unambiguous = this.checks.unambiguous();
-    if (unambiguous.valid === false) return unambiguous;
-    const implied = this.checks.stronger();
-    if (implied !== undefined) return implied;
-
-    for (; proposal !== undefined; proposal = choices.next()) {
+    for (
+      let proposal = choices.next();
+      proposal !== undefined;
+      proposal = choices.next()
+    ) {
       if ("unexplained" in proposal) return this.#invalid(proposal.unexplained);
-      attempt ??= this.#check(proposal.choice);
+      const attempt = this.#check(proposal.choice);
       if (attempt.result.valid !== false) return attempt.result;
       for (const refuted of this.#conflictsIn(proposal.choice, attempt)) {
         this.#refuted.push(refuted);
         if (refuted.choice.size === 0) return this.#invalid([]);
         choices.exclude(refuted.choice);
       }
-      attempt = undefined;
     }
-    return limitResult(this.model, this.reads.length);
+    return limitResult(this.model);
   }
 
   #spend(work: number): boolean {
@@ -127,7 +114,7 @@ class Search {
   #check(choice: SourceChoice, members?: ReadonlySet<number>): Attempt {
     const { txns, origins } = this.#excerpts.of(choice, members);
     this.#spend(txns.key.length + CHECK_COST);
-    const { result, anomalies } = this.checks.unique(txns);
+    const { result, anomalies } = this.check(txns);
     if (anomalies === undefined) return { result, violations: [] };
     const violations = [...anomalies.counts.keys()]
       .filter((type) => this.prohibited.has(type))
@@ -200,6 +187,19 @@ class Search {
     const others = this.#refuted
       .filter(({ choice }) => choice.keys().every((step) => steps.has(step)))
       .flatMap(({ members }) => members);
-    return unexplainedResult(this.txns, this.model, unexplained, others);
+    const { history, ops, keys, key } = this.txns;
+    const involved = [
+      ...unexplained.map(({ txn }) => txn),
+      ...others.length > 0
+        ? others
+        : unexplained.flatMap((read) => read.lastWriter() ?? []),
+    ];
+    return unexplainedResult(history, this.model, {
+      operations: involved.map((txn) => ops[txn].index),
+      nullReads: unexplained.map(({ txn, step }) => ({
+        reader: ops[txn],
+        key: keys[key[step]],
+      })),
+    });
   }
 }

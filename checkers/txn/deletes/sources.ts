@@ -8,7 +8,7 @@
 import { Status } from "../../findings/anomalies.ts";
 import { countLeading } from "@glomers/common";
 import { NIL, type Transactions } from "../transactions.ts";
-import { likelySources } from "./likely_sources.ts";
+import { type MayStartEmpty } from "../rows/table.ts";
 
 /** The source of a read that returned the initial state. */
 export const INITIAL_STATE = -1;
@@ -26,9 +26,6 @@ export interface NullRead {
   /** Returns the last transaction to write a value before the reader began. */
   readonly lastWriter: () => number | undefined;
 }
-
-/** Whether the initial state can be null, for all keys or for each. */
-export type MayStartEmpty = boolean | ((key: unknown) => boolean);
 
 interface Write {
   readonly txn: number;
@@ -68,20 +65,16 @@ export function nullReads(
   const written = new Set(version.filter((_, m) => isWrite[m] === 1));
   const startsWithValue = new Set(keyOf.filter((_, v) => !written.has(v)));
   const writes = visibleWrites(txns, prohibited);
-  const isTimed = prohibited.has("G-single-item-realtime") ||
-    prohibited.has("G-single-item-key-realtime");
   const mayBeEmpty = (k: number): boolean =>
     !startsWithValue.has(k) &&
     (typeof mayStartEmpty === "boolean"
       ? mayStartEmpty
       : mayStartEmpty(txns.keys[k]));
-  const likely = likelySources(txns, (k) => !deleted.has(k) || mayBeEmpty(k));
   const keys = new Map([...deleted].map((k) => [
     k,
     new KeyWrites(
       writes.get(k) ?? [],
       spans,
-      isTimed,
       mayBeEmpty(k),
     ),
   ]));
@@ -98,23 +91,12 @@ export function nullReads(
         continue;
       }
       const own = ownDeletes.get(key[step]);
-      const sources = () =>
-        own === undefined
-          ? startingWith(likely.get(step), ofKey.sourcesFor(txn))
-          : [own];
+      const sources = () => own === undefined ? ofKey.sourcesFor(txn) : [own];
       const lastWriter = () => ofKey.lastWriterBefore(txn);
       reads.push({ txn, step, sources, lastWriter });
     }
   }
   return reads;
-}
-
-function* startingWith(
-  first: number | undefined,
-  sources: Generator<number>,
-): Generator<number> {
-  if (first !== undefined) yield first;
-  yield* sources.filter((source) => source !== first);
 }
 
 function spansOf({ count, events, status }: Transactions): Spans {
@@ -153,11 +135,9 @@ class KeyWrites {
   readonly #latestBegin: readonly number[];
   readonly #deletes: readonly Write[];
 
-  /** @param isTimed whether the model forbids stale reads */
   constructor(
     writes: readonly Write[],
     private readonly spans: Spans,
-    private readonly isTimed: boolean,
     private readonly mayStartEmpty: boolean,
   ) {
     const { begin, end } = spans;
@@ -193,7 +173,6 @@ class KeyWrites {
     const others = this.#deletes
       .filter((write) => write !== last && write.txn !== reader);
     yield* nearestFirst(others.filter(fits));
-    if (this.isTimed) return;
     const [nearest, ...rest] = nearestFirst(others.filter((w) => !fits(w)));
     if (nearest !== undefined) yield nearest;
     if (earlier > 0 && this.mayStartEmpty) yield INITIAL_STATE;

@@ -21,11 +21,7 @@
 import { type History } from "../../history.ts";
 import { stringifyJson } from "@glomers/common";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
-import {
-  canonical,
-  impliedBy,
-  weakerThan,
-} from "../../dependencies/consistency_models.ts";
+import { impliedBy } from "../../dependencies/consistency_models.ts";
 import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
 import {
   components,
@@ -46,9 +42,10 @@ import {
   singleObjectAnomalies,
 } from "../single_objects.ts";
 import { decideModels, type ModelDecisions } from "./decisions.ts";
-import { checkDeletes, type ModelResult } from "../deletes/deletes.ts";
-import { hasDeletes, type MayStartEmpty } from "../deletes/sources.ts";
-import { checkTransactions, type ModelCheck } from "../each_model.ts";
+import { hasDeletes } from "../deletes/sources.ts";
+import { type MayStartEmpty } from "../rows/table.ts";
+import { withRows } from "../rows/with_rows.ts";
+import { checkTransactions } from "../each_model.ts";
 import { withStatementTimes } from "../statement_times.ts";
 import { findLostUpdates } from "../lost_updates.ts";
 import { checkRegisters } from "./reads.ts";
@@ -57,6 +54,7 @@ import {
   isZeroValue,
   NOBODY,
   RegisterVersions,
+  withZerosNote,
 } from "./versions.ts";
 import { registersOf } from "./registers.ts";
 import {
@@ -116,8 +114,9 @@ export function checkRwRegister(
     options,
     withStatementTimes(
       { valuesIn: (result) => result === null ? [] : [result], canBeInitial },
-      withDeletes(
-        mayStartEmpty,
+      withRows(
+        { ...options.rows, mayStartEmpty },
+        canBeInitial,
         (txns, model, recheck) =>
           proveValid(txns, model, canBeInitial) ??
             checkModel(txns, model, canBeInitial, recheck),
@@ -138,57 +137,12 @@ export function searchRwRegister(
     history,
     "w",
     options,
-    withDeletes(
-      true,
+    withRows(
+      { mayStartEmpty: true },
+      isZeroValue,
       (txns, model, recheck) => checkModel(txns, model, isZeroValue, recheck),
     ),
   );
-}
-
-/**
- * The models that are tried in place of a weaker one, from weakest to strongest.
- * Real time leaves a read of null few sources, so their search is much shorter.
- */
-const TIMED_MODELS: readonly string[] = [
-  "strong-snapshot-isolation",
-  "strict-serializable",
-];
-
-/**
- * Extends a check that ignores ambiguous reads of null to one that decides
- * them.
- */
-function withDeletes(
-  mayStartEmpty: MayStartEmpty,
-  check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
-): ModelCheck {
-  return function checkWithDeletes(txns, model, recheck?): Analysis {
-    if (!hasDeletes(txns)) return check(txns, model, recheck);
-    let latest: ModelResult | undefined;
-    const result = checkDeletes(txns, model, mayStartEmpty, {
-      unique: (rewritten) => latest = check(rewritten, model),
-      unambiguous: () => check(txns, model, recheck).result,
-      stronger() {
-        const stronger = TIMED_MODELS.find((timed) =>
-          canonical(timed) !== canonical(model) &&
-          weakerThan([timed]).has(canonical(model))
-        );
-        if (stronger === undefined) return undefined;
-        const analysis = checkWithDeletes(txns, stronger);
-        if (analysis.proven === undefined) return undefined;
-        latest = analysis;
-        return analysis.result;
-      },
-    });
-    // The anomalies of a rewritten history depend on the choice of sources, so
-    // they prove nothing about other models.
-    const isProven = result.valid === true && latest?.proven !== undefined;
-    return {
-      result,
-      counts: countMissedWrites(txns),
-      proven: isProven ? model : undefined,
-    };
-  };
 }
 
 /** Counts the reads that miss a write of their own transaction. */
@@ -215,23 +169,6 @@ function proveValid(
   const proven = proveRegisters(versions, model);
   if (proven === undefined) return undefined;
   return { result: withZerosNote({ valid: true }, versions), proven };
-}
-
-/** Adds a note if values such as 0 were treated as the initial state. */
-function withZerosNote(
-  result: CheckResult,
-  { txns, zeros }: RegisterVersions,
-): CheckResult {
-  if (zeros.size === 0) return result;
-  const { keyOf, keys, values } = txns;
-  const [first] = zeros;
-  const note = `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
-    `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
-    "That value is treated as the initial state, like null." +
-    (zeros.size > 1
-      ? ` In total, ${zeros.size} values are treated this way.`
-      : "");
-  return { ...result, notes: [note] };
 }
 
 function checkModel(

@@ -25,7 +25,7 @@ import { type FindingType } from "../../findings/finding_kinds.ts";
  * The time order that a commit order must respect in addition to the data
  * dependencies.
  */
-type Time = "any" | "process" | "key-realtime" | "realtime";
+export type Time = "any" | "process" | "key-realtime" | "realtime";
 
 interface Requirement {
   readonly level: SolverLevel;
@@ -36,7 +36,7 @@ interface Requirement {
  * Returns the isolation levels and time orders to decide, given the prohibited
  * anomalies.
  */
-function requirementsOf(prohibited: ReadonlySet<string>): Requirement[] {
+export function requirementsOf(prohibited: ReadonlySet<string>): Requirement[] {
   const find = (level: SolverLevel, anomaly: string): Requirement[] =>
     prohibited.has(`${anomaly}-realtime`)
       ? [{ level, time: "realtime" }]
@@ -150,7 +150,7 @@ const nameOf = (level: SolverLevel, time: Time) =>
     ? "strict-serializable"
     : orders[time].prefix + level;
 
-function withTime(
+export function withTime(
   txns: Transactions,
   { numberOf }: Registers,
   known: EdgeList,
@@ -174,7 +174,7 @@ function withTime(
  * assumed to have run concurrently from start to finish. An indeterminate
  * transaction is placed directly before its first reader.
  */
-function likeliestOrder(
+export function likeliestOrder(
   { events, status }: Transactions,
   registers: Registers,
 ): Pick<Problem, "hint" | "hasTimes"> {

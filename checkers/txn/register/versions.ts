@@ -8,6 +8,8 @@ import { INITIAL } from "./registers.ts";
 import { type Replaced } from "./session_guarantees.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 import { type Versions } from "../visibility.ts";
+import { stringifyJson } from "@glomers/common";
+import { type CheckResult } from "../../result.ts";
 
 export const NOBODY = -1;
 
@@ -177,4 +179,21 @@ export class RegisterVersions implements Versions {
       if (!areAborted) this.second[v] = t;
     }
   }
+}
+
+/** Adds a note if values such as 0 were treated as the initial state. */
+export function withZerosNote(
+  result: CheckResult,
+  { txns, zeros }: RegisterVersions,
+): CheckResult {
+  if (zeros.size === 0) return result;
+  const { keyOf, keys, values } = txns;
+  const [first] = zeros;
+  const note = `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
+    `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
+    "That value is treated as the initial state, like null." +
+    (zeros.size > 1
+      ? ` In total, ${zeros.size} values are treated this way.`
+      : "");
+  return { ...result, notes: [note, ...result.notes ?? []] };
 }

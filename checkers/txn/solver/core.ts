@@ -78,10 +78,10 @@ function membersOf(
 }
 
 /** Removes as many items as possible while the predicate remains true. */
-function shrink(
-  items: readonly number[],
-  predicate: (part: readonly number[]) => boolean,
-): readonly number[] {
+export function shrink<T>(
+  items: readonly T[],
+  predicate: (part: readonly T[]) => boolean,
+): readonly T[] {
   let remaining = items;
   for (let size = remaining.length; size >= 1; size = Math.floor(size / 2)) {
     for (let i = 0; i < remaining.length;) {

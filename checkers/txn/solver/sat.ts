@@ -11,7 +11,10 @@
  * @module
  */
 import { isExhausted } from "./limits.ts";
+
 const NONE = -1;
+/** The number of conflicts after which a search with a theory starts afresh. */
+const RESTART_INTERVAL = 100;
 
 interface Clause {
   /** The literals, of which the first two are watched. */
@@ -21,6 +24,24 @@ interface Clause {
    * input clause.
    */
   readonly parents: readonly number[];
+}
+
+/**
+ * Constraints that become clauses only when a candidate solution violates them,
+ * as in DPLL(T) (Nieuwenhuis, Oliveras and Tinelli, JACM 2006). The theory keeps
+ * that candidate, and makes the solver's decisions.
+ */
+export interface Theory {
+  /** The work that the theory has done. */
+  readonly steps: number;
+  /** Adapts the candidate to a true literal, or passes a false clause to `satisfy`. */
+  assign(literal: number): void;
+  /** Withdraws the latest literal. */
+  unassign(literal: number): void;
+  /** Adds a clause or a decision, or returns false if the candidate is a solution. */
+  repair(): boolean;
+  /** Discards what the withdrawn literals have done to the candidate. */
+  restart(): void;
 }
 
 /**
@@ -53,6 +74,12 @@ export class Sat {
   #emptyClause = NONE;
   /** The work done so far, counted in visits to watched clauses. */
   steps = 0;
+  /** The number of literals on the trail that the theory has received. */
+  #reported = 0;
+  /** The number of conflicts since the last restart. */
+  #conflicts = 0;
+
+  constructor(private readonly theory?: Theory) {}
 
   /** Adds a variable with the given initial phase, and returns its number. */
   addVariable(phase: boolean): number {
@@ -76,26 +103,60 @@ export class Sat {
     return this.#attach(Int32Array.from(new Set(literals)), []);
   }
 
+  /** Assumes an unassigned literal. */
+  decide(literal: number): void {
+    this.#levels.push(this.#trail.length);
+    this.#assign(literal, NONE);
+  }
+
+  /**
+   * Acts on a clause of the theory that has no true literal. If it leaves a
+   * choice, decides its first unassigned literal. Otherwise stores the clause,
+   * propagates it or learns from it, and returns its number.
+   */
+  satisfy(literals: readonly number[]): number | undefined {
+    const open = literals.filter((literal) => this.valueOf(literal) === 0);
+    if (open.length > 1) {
+      this.decide(open[0]);
+      return undefined;
+    }
+    if (open.length === 0) this.#backtrack(this.#highestLevel(literals));
+    return this.#attach(Int32Array.from(literals), []);
+  }
+
+  #highestLevel(literals: readonly number[]): number {
+    return literals.reduce(
+      (most, literal) => Math.max(most, this.#level[literal >> 1]),
+      0,
+    );
+  }
+
   /**
    * Returns whether the clauses are satisfiable, or undefined if `steps`
    * exceeds the limit or the deadline passes first.
    */
   solve(limit: number): boolean | undefined {
+    const { theory } = this;
     while (this.#emptyClause === NONE) {
       const conflict = this.#propagate();
       if (conflict !== NONE) this.#learn(conflict);
-      else {
-        if (isExhausted(this.steps, limit)) return undefined;
+      else if (theory && this.#reported < this.#trail.length) {
+        theory.assign(this.#trail[this.#reported++]);
+      } else if (isExhausted(this.steps + (theory?.steps ?? 0), limit)) {
+        return undefined;
+      } else if (theory && this.#conflicts >= RESTART_INTERVAL) {
+        this.#conflicts = 0;
+        this.#backtrack(0);
+        theory.restart();
+      } else if (theory) {
+        if (!theory.repair()) return true;
+      } else {
         const variable = this.#order.next(this.#value);
         if (variable === NONE) {
           this.#value.forEach((value, v) => this.#phase[v] = value);
           return true;
         }
-        this.#levels.push(this.#trail.length);
-        this.#assign(
-          2 * variable + (this.#phase[variable] > 0 ? 0 : 1),
-          NONE,
-        );
+        this.decide(2 * variable + (this.#phase[variable] > 0 ? 0 : 1));
       }
     }
     return false;
@@ -116,31 +177,32 @@ export class Sat {
     return given.sort((a, b) => a - b);
   }
 
-  #valueOf(literal: number): number {
+  /** Returns 1 for a true literal, -1 for a false one and 0 for an unassigned one. */
+  valueOf(literal: number): number {
     const value = this.#value[literal >> 1];
     return literal % 2 === 0 ? value : -value;
   }
 
   /**
-   * Stores and watches a clause. Must be called at level 0 or directly after a
-   * backjump.
+   * Stores and watches a clause. If the clause is false, one of its literals
+   * must belong to the current level.
    */
   #attach(literals: Int32Array, parents: readonly number[]): number {
     const number = this.#clauses.push({ literals, parents }) - 1;
     // Prefer to watch literals that are not false. If there are not enough,
     // watch the literals that became false most recently.
     const rank = (literal: number) =>
-      this.#valueOf(literal) < 0 ? this.#level[literal >> 1] : Infinity;
+      this.valueOf(literal) < 0 ? this.#level[literal >> 1] : Infinity;
     literals.sort((a, b) => rank(b) === rank(a) ? a - b : rank(b) - rank(a));
     if (literals.length > 1) {
       this.#watches[literals[0]].push(number);
       this.#watches[literals[1]].push(number);
     }
     if (literals.length === 0) this.#emptyClause = number;
-    else if (this.#valueOf(literals[0]) < 0) this.#refute(number);
+    else if (this.valueOf(literals[0]) < 0) this.#learn(number);
     else if (
-      this.#valueOf(literals[0]) === 0 &&
-      (literals.length === 1 || this.#valueOf(literals[1]) < 0)
+      this.valueOf(literals[0]) === 0 &&
+      (literals.length === 1 || this.valueOf(literals[1]) < 0)
     ) this.#assign(literals[0], number);
     return number;
   }
@@ -165,6 +227,9 @@ export class Sat {
   #backtrack(level: number): void {
     if (this.#levels.length <= level) return;
     const keep = this.#levels[level];
+    while (this.#reported > keep) {
+      this.theory?.unassign(this.#trail[--this.#reported]);
+    }
     for (const literal of this.#trail.splice(keep)) {
       const variable = literal >> 1;
       this.#phase[variable] = this.#value[variable];
@@ -189,13 +254,12 @@ export class Sat {
           literals[0] = literals[1];
           literals[1] = falsified;
         }
-        const first = this.#valueOf(literals[0]);
-        const other = first > 0
-          ? NONE
-          : literals.findIndex((literal, j) =>
-            j > 1 && this.#valueOf(literal) >= 0
-          );
-        if (other > 0) {
+        const first = this.valueOf(literals[0]);
+        let other = first > 0 ? literals.length : 2;
+        while (other < literals.length && this.valueOf(literals[other]) < 0) {
+          other++;
+        }
+        if (other < literals.length) {
           literals[1] = literals[other];
           literals[other] = falsified;
           this.#watches[literals[1]].push(c);
@@ -231,7 +295,7 @@ export class Sat {
     const see = (clause: number) => {
       for (const literal of this.#clauses[clause].literals) {
         const variable = literal >> 1;
-        if (seen.has(variable) || this.#valueOf(literal) > 0) continue;
+        if (seen.has(variable) || this.valueOf(literal) > 0) continue;
         seen.add(variable);
         if (this.#level[variable] === level) open++;
         else if (this.#level[variable] > 0) learned.push(literal);
@@ -250,10 +314,9 @@ export class Sat {
       parents.add(reason);
       see(reason);
     }
-    const backjumpLevel = learned.slice(0, -1)
-      .reduce((most, literal) => Math.max(most, this.#level[literal >> 1]), 0);
-    this.#backtrack(backjumpLevel);
-    this.#order.bump([...seen]);
+    this.#conflicts++;
+    this.#backtrack(this.#highestLevel(learned.slice(0, -1)));
+    if (this.theory === undefined) this.#order.bump([...seen]);
     this.#attach(Int32Array.from(learned), [...parents]);
   }
 

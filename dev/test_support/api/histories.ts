@@ -58,3 +58,12 @@ export {
   recordsOfCalls,
   withIrrelevantColumns,
 } from "../histories/recordings/call_shapes.ts";
+export {
+  runTable,
+  TABLE_ENTRIES,
+  TABLE_LEVELS,
+  tableLog,
+  type TableStatement,
+  type TableTransaction,
+  type TableWorkload,
+} from "../histories/tables.ts";

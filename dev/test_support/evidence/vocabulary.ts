@@ -94,7 +94,7 @@ const CLAIMS: readonly Claim[] = [
   },
   {
     words:
-      /\b(never|not) (acknowledged|succeed(ed)?|completed?)\b|\bno ([_, or]*request|transaction with a write) succeeded\b/gi,
+      /\b(never|not) (acknowledged|succeed(ed)?|completed?)\b|\bno ([_, or]*request|operation|transaction with a write) succeeded\b/gi,
     needs: "an operation that did not succeed, or the absence of a message",
     isSupported: anyOf(outcome("fail", "info"), unfinished, absence),
   },
