@@ -77,11 +77,22 @@ export interface Op {
 /** A list of events in chronological order. */
 export type History = readonly Op[];
 
-/** Names the client of an operation by its process number: `client 3 (n0)`. */
-export function who({ process, node }: Pick<Op, "process" | "node">): string {
+/**
+ * The property of an event that holds the name under which a file records its
+ * process. It is a symbol so that no field of a file can collide with it.
+ */
+export const CLIENT_NAME: unique symbol = Symbol.for("client name");
+
+/** The parts of an event that identify its client. */
+export type ClientOf = Pick<Op, "process" | "node"> & {
+  readonly [CLIENT_NAME]?: string;
+};
+
+/** Names the client of an operation: `client 3 (n0)` or `client alice`. */
+export function who({ process, node, [CLIENT_NAME]: name }: ClientOf): string {
   return process === NEMESIS
     ? "the nemesis"
-    : `client ${process}${node === undefined ? "" : ` (${node})`}`;
+    : `client ${name ?? process}${node === undefined ? "" : ` (${node})`}`;
 }
 
 /** An invocation and its completion, which is absent if the run ended first. */

@@ -16,4 +16,4 @@ export {
   type ParseOptions,
 } from "../pipeline/contents.ts";
 export { converterStarter } from "../normalize/converter_starter.ts";
-export { validateMapEntry } from "../normalize/mapping.ts";
+export { DATABASES, validateMapEntry } from "../normalize/mapping.ts";

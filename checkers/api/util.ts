@@ -6,4 +6,4 @@
 export { looksKeyed, valueAtKey } from "../util/keyed.ts";
 export { EventPacker } from "../util/packed_events.ts";
 export { packJson } from "../util/packed_json.ts";
-export { acceptableSums } from "../util/sums.ts";
+export { PossibleSums } from "../util/sums.ts";

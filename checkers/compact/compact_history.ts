@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { NEMESIS, type Op, type OpType } from "../history.ts";
+import { CLIENT_NAME, NEMESIS, type Op, type OpType } from "../history.ts";
 import { NONE } from "../util/operation_table.ts";
 import { type Column } from "./column.ts";
 import { type RecordColumns, type RecordLayout } from "./record_columns.ts";
@@ -84,6 +84,10 @@ export class CompactHistory {
     for (const name of annotations.fieldsOf(layout, isFault)) {
       const value = this.#fieldAt(position, name);
       if (value !== undefined) event[name] = value;
+    }
+    const code = records.processes.get(position);
+    if (code < 0 && !isFault) {
+      Object.assign(event, { [CLIENT_NAME]: records.pool.valueAt(code) });
     }
     return event as Op;
   }

@@ -24,7 +24,12 @@ import { type Draft, type FindingGroup } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
-import { acceptableSums, type SumRange } from "../util/sums.ts";
+import { PossibleSums } from "../util/sums.ts";
+import { unknownResult } from "../models/unknown_result.ts";
+
+/** The most ranges of sums that the details of a result and a message list. */
+const MAX_STORED_RANGES = 10_000;
+const MAX_SHOWN_RANGES = 50;
 
 /** An add that did not fail. */
 interface Add {
@@ -39,7 +44,7 @@ interface Sums {
   /** The counter's value if only the acknowledged adds took effect. */
   readonly definite: bigint;
   readonly indeterminateCount: number;
-  readonly acceptable: readonly SumRange[];
+  readonly acceptable: PossibleSums;
 }
 
 function sumsOf(initial: bigint, adds: readonly Add[]): Sums {
@@ -52,7 +57,7 @@ function sumsOf(initial: bigint, adds: readonly Add[]): Sums {
   return {
     definite,
     indeterminateCount: indeterminate.length,
-    acceptable: acceptableSums(definite, indeterminate),
+    acceptable: new PossibleSums(definite, indeterminate),
   };
 }
 
@@ -116,14 +121,14 @@ export function checkCounter(
   const reads = history.filter((op) =>
     op.f === "read" && op.type === "ok" && op.final === true
   );
-  const isAcceptable = (read: Op, sum: number | bigint): boolean =>
-    sumsBefore(read.index).acceptable.some(([a, b]) => a <= sum && sum <= b);
-  const errors = reads.filter((read) =>
-    !isInteger(read.value) || !isAcceptable(read, read.value)
-  );
+  const isAcceptable = (read: Op, sum = read.value): boolean | undefined =>
+    isInteger(sum) && sumsBefore(read.index).acceptable.has(BigInt(sum));
+  const errors = reads.filter((read) => isAcceptable(read) === false);
+  const undecided = reads.filter((read) => isAcceptable(read) === undefined);
   const drafts = errors.slice(0, MAX_FINDINGS).map((read) => {
     const sums = sumsBefore(read.index);
-    const isPossible = (sum: bigint): boolean => isAcceptable(read, sum);
+    const isPossible = (sum: bigint): boolean =>
+      isAcceptable(read, sum) === true;
     return describedDraft("wrong", {
       headline: finalReadHeadline(read.value ?? null, sums),
       subject: token(read.value ?? null),
@@ -137,11 +142,14 @@ export function checkCounter(
     operations,
     drafts,
   };
+  const ranges = acceptable.list(MAX_STORED_RANGES);
   const result: CheckResult = {
     ...(reads.length === 0
       ? nothingRead(
         "No final read of the counter succeeded",
       )
+      : errors.length === 0 && undecided.length > 0
+      ? undecidedResult(undecided[0], sumsBefore(undecided[0].index))
       : { valid: errors.length === 0, ...reported([wrong]) }),
     details: {
       errors: errors.map(({ index, process, value }) => ({
@@ -150,7 +158,7 @@ export function checkCounter(
         value,
       })),
       finalReads: reads.map(({ value }) => value),
-      acceptable: acceptable.map((range) => range.map(integerOf)),
+      ...ranges && { acceptable: ranges.map((range) => range.map(integerOf)) },
     },
     forms: { errors: "list", finalReads: "list", acceptable: "list" },
   };
@@ -162,6 +170,24 @@ export function checkCounter(
     ...pair ? withDivergence(bounded, pair) : bounded,
     applied: { "check-convergence": compared.length },
   };
+}
+
+function undecidedResult(
+  read: Op,
+  { acceptable, indeterminateCount }: Sums,
+): CheckResult {
+  return unknownResult(
+    "undecided",
+    "The search among the possible sums reached its limit",
+    `Every final read lies between the lowest and the highest possible sum. The read at ${
+      eventName(read)
+    } ` +
+      `returned ${read.value}, within ${acceptable.lowest} to ${acceptable.highest}, but it is not known ` +
+      `whether some of the ${
+        counted(indeterminateCount, "indeterminate add")
+      } give exactly that.`,
+    [read.index],
+  );
 }
 
 function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
@@ -187,7 +213,11 @@ function explainFinalRead(
     `${stringifyJson(read.value)}, but the acknowledged adds bring the ` +
     `counter to ${definite}.`;
   if (indeterminateCount === 0) return text;
-  const allowed = acceptable.map(([a, b]) => a === b ? `${a}` : `${a}..${b}`);
+  const allowed =
+    acceptable.list(MAX_SHOWN_RANGES)?.map(([a, b]) =>
+      a === b ? `${a}` : `${a}..${b}`
+    ) ??
+      [`some of those from ${acceptable.lowest} to ${acceptable.highest}`];
   return `${text} With ${counted(indeterminateCount, "indeterminate add")}, ` +
     `the allowed values are ${allowed.join(", ")}.`;
 }
@@ -197,8 +227,7 @@ function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
   if (!isInteger(value)) {
     return say`The final count is not an integer: ${count}`;
   }
-  const [[lowest]] = acceptable;
-  const [, highest] = acceptable[acceptable.length - 1];
+  const { lowest, highest } = acceptable;
   const bound = (limit: bigint, qualifier: string): string =>
     lowest === highest ? `${limit}` : `${qualifier} ${limit}`;
   if (value < lowest) {

@@ -185,7 +185,8 @@ export function timeReason(
     const { process } = ops[before];
     return {
       process,
-      format: (a, b) => `client ${process} ran ${a} before ${b}`,
+      format: (a, b) =>
+        `${who({ ...ops[before], node: undefined })} ran ${a} before ${b}`,
     };
   }
   if (rel !== "realtime") return undefined;

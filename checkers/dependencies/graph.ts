@@ -5,6 +5,8 @@
  * @module
  */
 
+import { spendTime } from "../util/deadline.ts";
+
 /** A growable list of integers. */
 export class IntList {
   #items: Int32Array;
@@ -37,6 +39,8 @@ export class IntList {
   }
 }
 
+const EDGES_PER_LOOK = 2 ** 16;
+
 /** Edges in insertion order, each with a bit mask of labels. */
 export class EdgeList {
   readonly from = new IntList();
@@ -48,6 +52,10 @@ export class EdgeList {
   }
 
   push(from: number, to: number, mask: number): void {
+    // Some histories have an edge for each pair of transactions.
+    if (this.length % EDGES_PER_LOOK === EDGES_PER_LOOK - 1) {
+      spendTime(EDGES_PER_LOOK);
+    }
     this.from.push(from);
     this.to.push(to);
     this.mask.push(mask);

@@ -12,10 +12,11 @@ import {
   hasRead,
   microOperationsOf,
   readFact,
+  shows,
   writeClause,
 } from "./micro_operations.ts";
 import { list, say, token } from "./sentence.ts";
-import { nameOf } from "./words.ts";
+import { keepRelevant, nameOf } from "./words.ts";
 import { displayAgainst } from "./differences.ts";
 
 /** A read, write or poll, with its position in its transaction. */
@@ -34,6 +35,8 @@ export class Accesses {
   readonly #selected = new Map<string, Access>();
   /** The value that the reads of a key missed, by the key's canonical JSON. */
   readonly #missed = new Map<string, unknown>();
+  /** The values or elements that the selected reads must show. */
+  readonly #subjects: unknown[] = [];
   readonly #invoke: Op;
   readonly #end: Op;
 
@@ -43,15 +46,20 @@ export class Accesses {
   }
 
   /** Selects the reads of a key, except those that repeat the last result. */
-  addReads(key: unknown): void {
+  addReads(key: unknown, ...subjects: readonly unknown[]): void {
     if (this.#end.type !== "ok") return;
-    microOperationsOf(this.#end)
+    this.#subjects.push(...subjects);
+    const reads = microOperationsOf(this.#end)
       .map((part, position) => ({ ...part, position }))
       .filter((part) => part.f === "r" && sameJson(part.key, key))
       .filter(({ value }, i, all) =>
         i === 0 || !sameJson(value, all[i - 1].value)
-      )
-      .slice(0, MAX_RESULTS)
+      );
+    keepRelevant(
+      reads,
+      MAX_RESULTS,
+      ({ value }) => subjects.some((subject) => shows(value, subject)),
+    )
       .forEach(({ value, position }) =>
         this.#add({ kind: "read", key, value, position })
       );
@@ -59,7 +67,7 @@ export class Accesses {
 
   /** Selects the reads of a key that missed another transaction's write. */
   addMiss(key: unknown, value: unknown): void {
-    this.addReads(key);
+    this.addReads(key, value);
     if (hasRead(this.#end, key, value)) return;
     this.#missed.set(canonicalJson(key), value);
   }
@@ -100,12 +108,17 @@ export class Accesses {
 
   /** Returns a clause for each run of accesses of one kind to one key. */
   clauses(): Clause[] {
+    const isDelete = ({ kind, value }: Access): boolean =>
+      kind === "write" && value === null;
     const runs: Access[][] = [];
     const accesses = [...this.#selected.values()]
       .sort((a, b) => a.position - b.position);
     for (const access of accesses) {
       const run = runs.at(-1);
-      if (run?.[0].kind === access.kind && sameJson(run[0].key, access.key)) {
+      if (
+        run?.[0].kind === access.kind && sameJson(run[0].key, access.key) &&
+        !isDelete(run[0]) && !isDelete(access)
+      ) {
         run.push(access);
       } else runs.push([access]);
     }
@@ -118,13 +131,17 @@ export class Accesses {
         const written = list(values.map(token));
         return writeClause(this.#invoke, this.#end, key, written);
       }
-      const read = readClause(this.#end, key, values);
+      const read = readClause(this.#end, key, values, this.#subjects);
       const id = canonicalJson(key);
       const value = missed.get(id);
       // Only the first read of a key mentions the missed value.
       if (!missed.delete(id)) return read;
       return {
-        text: say`${read.text} (missing ${token(value)})`,
+        text: say`${read.text} (missing ${
+          value === null && !values.some(Array.isArray)
+            ? "the delete"
+            : token(value)
+        })`,
         facts: [...read.facts ?? [], readFact(this.#end, key, value)],
       };
     });
@@ -136,11 +153,12 @@ function readClause(
   event: Op,
   key: unknown,
   results: readonly unknown[],
+  subjects: readonly unknown[],
 ): Clause {
   const values = results.flatMap((result, i) =>
     i === 0
-      ? [displayAgainst(result, results)]
-      : [" and then ", displayAgainst(result, [results[i - 1]])]
+      ? [displayAgainst(result, results, subjects)]
+      : [" and then ", displayAgainst(result, [results[i - 1]], subjects)]
   );
   return {
     text: say`read ${values} from ${nameOf(key)}`,

@@ -214,14 +214,14 @@ function selectAccesses(
     if (before === name && type === "rw") accesses.addMiss(key, next);
     else if (before === name) accesses.addWrite(key, value);
     if (after === name && type === "wr") {
-      if (readsOf(end, key).length > 0) accesses.addReads(key);
+      if (readsOf(end, key).length > 0) accesses.addReads(key, value);
       else accesses.addPoll(key, value);
     } else if (after === name) {
       accesses.addWrite(key, next);
       // A read of the previous value proves the order of the two writes.
       if (
         type === "rw" ? sameRead(end, key, value) : hasRead(end, key, value)
-      ) accesses.addReads(key);
+      ) accesses.addReads(key, value);
     }
   }
 }
@@ -256,12 +256,12 @@ function selectWitnesses(
     const accesses = shown.find(({ end }) => end === event)?.accesses ??
       witnesses.getOrInsert(event, new Accesses(operation));
     if (witness === undefined) {
-      accesses.addReads(key);
+      accesses.addReads(key, value, next);
       continue;
     }
     for (const write of microOperationsOf(first.operation.invoke)) {
       if (write.f === "r" || !hasRead(event, write.key, write.value)) continue;
-      accesses.addReads(write.key);
+      accesses.addReads(write.key, write.value);
     }
     accesses.addMiss(key, value);
   }

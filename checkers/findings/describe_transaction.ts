@@ -5,7 +5,9 @@
  */
 import { sameJson } from "@glomers/common";
 import { and, list, say, type Sentence } from "./sentence.ts";
-import { displayValue, isNothing, nameOf } from "./words.ts";
+import { displayValue, isNothing, keepRelevant, nameOf } from "./words.ts";
+import { shows } from "./micro_operations.ts";
+import { displayAgainst } from "./differences.ts";
 
 /**
  * The keys and values that a finding is about. Descriptions of long lists
@@ -54,14 +56,17 @@ export function describeTransaction(
   const atKeys = microOperations.filter(([f, name]) =>
     f === "poll" || keys.some((key) => sameJson(key, name))
   );
-  const parts = groupAdjacent(atKeys.length > 0 ? atKeys : microOperations)
+  const groups = groupAdjacent(atKeys.length > 0 ? atKeys : microOperations);
+  const isInFocus = ([, , value]: MicroOperation): boolean =>
+    focus.values.some((subject) => shows(value, subject));
+  const parts = keepRelevant(groups, PARTS, (some) => some.some(isInFocus))
     .map((some) =>
       deletes && some.every(([f, , value]) => f === "w" && value === null)
         ? say`deleted ${nameOf(some[0][1])}`
         : part(some, focus)
     );
   return and(
-    parts.length > PARTS ? [...parts.slice(0, PARTS), say`more`] : parts,
+    groups.length > PARTS ? [...parts, say`more`] : parts,
   );
 }
 
@@ -84,8 +89,10 @@ function part(some: readonly MicroOperation[], focus: Focus): Sentence {
   const values = list(some.map(([, , value]) => {
     if (f === "r" && isNothing(value)) return "nothing";
     // The value of an acknowledged send is an `[offset, message]` pair.
-    return displayValue(
+    return displayAgainst(
       f === "send" && Array.isArray(value) ? value[1] : value,
+      [],
+      focus.values,
     );
   }));
   switch (f) {

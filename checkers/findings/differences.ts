@@ -12,17 +12,34 @@ const NEARBY_ELEMENTS = 2;
 /** The same for the characters of a value that is not a list. */
 const NEARBY_CHARACTERS = 20;
 
+/** The maximum number of elements that remain of a list that repeats them. */
+const MAX_KEPT = 8;
+
 const textOf = (value: unknown): string => plain([displayValue(value)]);
 const isShortened = (value: unknown): boolean => textOf(value).includes("…");
 
 /**
  * Returns a value for display. If it must be shortened, the part that remains
- * is where it first differs from one of `others`.
+ * is where it first differs from one of `others`. A list keeps the `elements`.
  */
 export function displayAgainst(
   value: unknown,
   others: readonly unknown[],
+  elements: readonly unknown[] = [],
 ): Token | string {
+  const isKept = (item: unknown): boolean =>
+    elements.some((element) => sameJson(element, item));
+  if (Array.isArray(value) && isShortened(value) && value.some(isKept)) {
+    const ends = [0, value.length - 1];
+    const places = [...value.keys()].filter((i) =>
+      ends.includes(i) || isKept(value[i])
+    ).slice(0, MAX_KEPT);
+    const parts = places.flatMap((place, i) => [
+      show(value[place]),
+      ...(places[i + 1] ?? value.length) > place + 1 ? ["…"] : [],
+    ]);
+    return `[${parts.join(",")}]`;
+  }
   const other = others.find((other) =>
     other !== undefined && other !== null && !sameJson(other, value)
   );

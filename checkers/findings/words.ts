@@ -5,7 +5,7 @@
  */
 import { stringifyJson, truncate } from "@glomers/common";
 import { abridgeData, abridgeString } from "./abridge.ts";
-import { type Op, who } from "../history.ts";
+import { CLIENT_NAME, type ClientOf, type Op, who } from "../history.ts";
 import { type Token, token } from "./sentence.ts";
 
 /** Names an event and its client: `op 17 of client 3 (n0)`. */
@@ -22,10 +22,17 @@ export function seconds({ time }: Pick<Op, "time">): string {
  * Returns the subset of an event's fields that is included in check results.
  */
 export function brief(
-  op: Op,
+  op: Op & ClientOf,
 ): Pick<Op, "index" | "process" | "node" | "type" | "value"> {
-  const { index, process, node, type, value } = op;
-  return { index, process, ...(node && { node }), type, value };
+  const { index, process, node, type, value, [CLIENT_NAME]: name } = op;
+  return {
+    index,
+    process,
+    ...(node && { node }),
+    type,
+    value,
+    ...(name && { [CLIENT_NAME]: name }),
+  };
 }
 
 const MAX_VALUE_LENGTH = 200;

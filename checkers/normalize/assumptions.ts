@@ -42,6 +42,12 @@ export interface Ambiguity {
   readonly anomaly?: string;
   /** Whether the entry's interpretation is merely different, and not more lenient. */
   readonly isAlternative?: boolean;
+  /** The entry to suggest, if `entry` only stands for several definite readings. */
+  readonly advice?: string;
+  /** Whether naming the database may settle it. */
+  readonly isAboutDatabase?: boolean;
+  /** What a valid verdict assumes about an error, as a clause. */
+  readonly premise?: string;
 }
 
 /**
@@ -132,9 +138,9 @@ export class Assumptions {
     text: string,
     entry: string,
     confirmation?: string,
-    anomaly?: string,
+    more: Partial<Ambiguity> = {},
   ): void {
-    this.#ambiguities.set(entry, { text, entry, confirmation, anomaly });
+    this.#ambiguities.set(entry, { text, entry, confirmation, ...more });
   }
 
   /** Records a choice between two readings, neither of which is stricter. */

@@ -6,6 +6,7 @@
  */
 import {
   asFlags,
+  type Database,
   type Mapping,
   type Meaning,
   UnmappedError,
@@ -19,6 +20,8 @@ export interface ErrorMeaning {
   readonly undoes?: "statement" | "transaction";
   /** Whether a setting or a driver can change what the error undoes. */
   readonly varies?: boolean;
+  /** Whether that can differ from one occurrence to the next. */
+  readonly isErratic?: boolean;
 }
 
 const STATEMENT: ErrorMeaning = { type: "fail", undoes: "statement" };
@@ -40,6 +43,8 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
   [/^1062\b/, STATEMENT],
   [/lock.wait.timeout/i, USUALLY_STATEMENT],
   [/^1213\b|Deadlock found|ER_LOCK_DEADLOCK/i, TRANSACTION],
+  // MariaDB with innodb_snapshot_isolation treats this error as a deadlock.
+  [/^1020\b|ER_CHECKREAD|Record has changed since last read/i, TRANSACTION],
   // SQL Server, "SET XACT_ABORT" and "MSSQLSERVER_1205".
   [/^(1222|2601|2627)\b/, USUALLY_STATEMENT],
   [/^3960\b|deadlock victim|was deadlocked/i, TRANSACTION],
@@ -54,12 +59,28 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
   // CockroachDB, "Transaction Retry Error Reference".
   [/restart transaction/i, USUALLY_TRANSACTION],
   [/\bRETRY_(WRITE_TOO_OLD|SERIALIZABLE)\b/i, USUALLY_TRANSACTION],
-  // SQLite, "Transaction" and "The ON CONFLICT Clause".
-  [/SQLITE_(BUSY|LOCKED)|database is locked/i, STATEMENT],
+  // SQLite, "Test For Auto-Commit Mode" and "The ON CONFLICT Clause".
+  [/SQLITE_BUSY|database is locked/i, {
+    ...USUALLY_STATEMENT,
+    isErratic: true,
+  }],
+  [/SQLITE_LOCKED/i, STATEMENT],
   [/SQLITE_CONSTRAINT/i, USUALLY_STATEMENT],
   // Violated constraints and unavailable locks, in any database.
   [/^(23\d{3}|55P03)\b/, { type: "fail" }],
 ];
+
+/** Narrows the meaning of an error to that in a database with default settings. */
+export function meaningIn(
+  database: Database | undefined,
+  meaning: ErrorMeaning,
+): ErrorMeaning {
+  // In PostgreSQL, the effect depends on the savepoints and not on the code.
+  if (
+    database === undefined || database === "postgres" || meaning.type === "info"
+  ) return meaning;
+  return meaning.undoes === "transaction" ? TRANSACTION : STATEMENT;
+}
 
 /**
  * Returns the meaning that the entry `SCOPE.WORD=MEANING` states, if any.

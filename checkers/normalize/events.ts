@@ -7,7 +7,13 @@
 import { SUM } from "../counters/counter_sums.ts";
 import { DELETES } from "../findings/deletes.ts";
 import { type EventFields } from "../formats/format.ts";
-import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
+import {
+  CLIENT_NAME,
+  type History,
+  isOpType,
+  NEMESIS,
+  type Op,
+} from "../history.ts";
 import { canonicalJson } from "@glomers/common";
 import { OBSERVATIONS } from "../observations/observation.ts";
 import { TIMED_ACCESSES } from "../txn/statement_times.ts";
@@ -40,6 +46,8 @@ export interface EventOptions {
    * and the rules have skipped it.
    */
   readonly exempt: Uint8Array;
+  /** The names by which findings call the processes. */
+  readonly names: ReadonlyMap<unknown, string>;
 }
 
 type Core = Pick<
@@ -130,6 +138,14 @@ export function buildHistory(
   const history = events.toArray();
   for (const [position, accesses] of timed) {
     history[position] = { ...history[position], [TIMED_ACCESSES]: accesses };
+  }
+  for (
+    const [position, event] of options.names.size > 0 ? history.entries() : []
+  ) {
+    const name = options.names.get(event.process);
+    if (name) {
+      history[position] = withFields(event, { [CLIENT_NAME]: name }) as Op;
+    }
   }
   attachTable(history, { ...table.columns(), isKeyed, hasRealTime });
   return history;

@@ -27,6 +27,17 @@ const MEANINGS = [
 
 export type Meaning = typeof MEANINGS[number];
 
+/** The databases whose meanings the entry `database=NAME` selects. */
+export const DATABASES = ["postgres", "mysql", "mariadb", "sqlite"] as const;
+
+export type Database = typeof DATABASES[number];
+
+/** The right-hand side of an entry, with the entry itself. */
+interface Stated<T> {
+  readonly target: T;
+  readonly entry: string;
+}
+
 const MAPPED_ROLES = [...ROLES, "key-part", "ignore"] as const;
 
 type MappedRole = typeof MAPPED_ROLES[number];
@@ -87,12 +98,15 @@ export class Mapping {
   readonly transactionField: string | undefined;
   /** Whether the user states that truncated files lack no request that was sent. */
   readonly ignoresTruncation: boolean = false;
-  readonly #roles = new Map<string, MappedRole>();
+  readonly database: Database | undefined;
+  /** The entries that some field or word has matched. */
+  readonly #matched = new Set<string>();
+  readonly #roles = new Map<string, Stated<MappedRole>>();
   /**
    * The right-hand sides of entries such as `status.acked=ok`, indexed by scope
    * (`status`) and then by word (`acked`).
    */
-  readonly #words = new Map<string, Map<string, string>>();
+  readonly #words = new Map<string, Map<string, Stated<string>>>();
 
   /** @throws {TypeError} if an entry is malformed */
   constructor(entries: readonly string[]) {
@@ -108,9 +122,13 @@ export class Mapping {
       if (left === "key" && place !== undefined) this.keyPlace = place;
       else if (left === "truncated" && right === "ignore") {
         this.ignoresTruncation = true;
+      } else if (left === "database") {
+        this.database = DATABASES.find((name) => name === right);
+        if (this.database !== undefined) continue;
+        throw new TypeError(`"${right}" is not one of ${DATABASES.join(", ")}`);
       } else if (left === "transaction") {
         this.transactionField = right;
-        this.#addFields("ignore", right);
+        this.#addFields("ignore", right, left);
       } else if (left.includes(".")) {
         // Field paths and words can both contain dots, so the separator is
         // ambiguous. Split at the first dot and, if the right-hand side is a
@@ -121,7 +139,7 @@ export class Mapping {
     }
   }
 
-  #addFields(name: string, fields: string): void {
+  #addFields(name: string, fields: string, left = name): void {
     const role = MAPPED_ROLES.find((role) => role === name);
     if (role === undefined) {
       throw new TypeError(
@@ -130,7 +148,9 @@ export class Mapping {
         }, key-part, transaction and ignore`,
       );
     }
-    for (const field of fields.split(",")) this.#roles.set(fold(field), role);
+    for (const field of fields.split(",")) {
+      this.#roles.set(fold(field), { target: role, entry: `${left}=${field}` });
+    }
   }
 
   #addWord(left: string, dot: number, target: string): void {
@@ -143,8 +163,26 @@ export class Mapping {
           }. To rename a function, write f.NAME=${target}`,
       );
     }
-    const words = this.#words.get(scope) ?? new Map<string, string>();
-    this.#words.set(scope, words.set(fold(left.slice(dot + 1)), target));
+    const words = this.#words.get(scope) ?? new Map<string, Stated<string>>();
+    this.#words.set(
+      scope,
+      words.set(fold(left.slice(dot + 1)), {
+        target,
+        entry: `${left}=${target}`,
+      }),
+    );
+  }
+
+  #match<T>(stated: Stated<T> | undefined): T | undefined {
+    if (stated !== undefined) this.#matched.add(stated.entry);
+    return stated?.target;
+  }
+
+  /** Returns the entries about fields and words that no lookup has found so far. */
+  unmatched(): string[] {
+    const entries = [this.#roles, ...this.#words.values()]
+      .flatMap((stated) => [...stated.values()].map(({ entry }) => entry));
+    return [...new Set(entries).difference(this.#matched)];
   }
 
   /** Whether any entry gives a role to a field. */
@@ -156,7 +194,7 @@ export class Mapping {
   roleOf(path: string): MappedRole | undefined {
     const folded = fold(path);
     const name = nameInPath(folded);
-    return this.#roles.get(folded) ?? this.#roles.get(name);
+    return this.#match(this.#roles.get(folded) ?? this.#roles.get(name));
   }
 
   /** Returns the fields that entries add to the key, in a fixed order. */
@@ -170,7 +208,7 @@ export class Mapping {
   rolesInside(path: string): readonly string[] {
     const prefix = `${fold(path)}.`;
     return [...this.#roles].filter(([field]) => field.startsWith(prefix))
-      .map(([, role]) => role);
+      .map(([, { target }]) => target);
   }
 
   /**
@@ -178,7 +216,7 @@ export class Mapping {
    * any.
    */
   functionName(word: string): string | undefined {
-    return this.#words.get("f")?.get(fold(word));
+    return this.#match(this.#words.get("f")?.get(fold(word)));
   }
 
   /** Whether any entry gives a meaning to a word. */
@@ -193,7 +231,9 @@ export class Mapping {
   meaningOf(word: string, ...scopes: readonly string[]): Meaning | undefined {
     if (!this.hasWords) return undefined;
     return scopes
-      .map((scope) => this.#words.get(scopeOf(scope))?.get(fold(word)))
+      .map((scope) =>
+        this.#match(this.#words.get(scopeOf(scope))?.get(fold(word)))
+      )
       .find(isMeaning);
   }
 }

@@ -51,6 +51,7 @@ import { updateResults } from "./rules/update_results.ts";
 import { versions } from "./rules/versions.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
 import { standardCommits } from "./standard/standard_transactions.ts";
+import { asFlags } from "./mapping.ts";
 
 /** The rules for a model with a schema, in the order in which they run. */
 const RULES: readonly Rule[] = [
@@ -177,11 +178,20 @@ function applyRules(
   }
 
   const account = accountFor(context);
+  const unmatched = context.isChecked ? mapping.unmatched() : [];
+  if (unmatched.length > 0) {
+    log.observe(
+      `${
+        asFlags(...unmatched)
+      } matched nothing. --dry-run shows how the fields and outcomes are read.`,
+    );
+  }
   const keepsTimes = schema === "reader" || interpretation.isVerbatim;
   const history = buildHistory(recording, context.operations, {
     origin: keepsTimes ? 0 : originOf(recording.timeline, log),
     isKeyed: context.isKeyed,
     exempt,
+    names: context.isChecked ? recording.processNames : new Map(),
     keepsFields: schema === "workload" || schema === "reader",
   });
   const assumptions = [...recording.log.applied, ...log.applied];

@@ -16,6 +16,11 @@ export function asReads(
   history: History,
   includes: (observation: Observation) => boolean,
 ): History | undefined {
+  if (
+    !history.some((op) =>
+      observationsOf(op).some(({ seen }) => typeof seen === "object")
+    )
+  ) return undefined;
   const rewritten = new Map<Op, Op>();
   for (const { invoke, complete } of pairs(history)) {
     if (complete?.type !== "ok" || !Array.isArray(complete.value)) continue;

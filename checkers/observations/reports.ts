@@ -38,6 +38,8 @@ export interface Report {
   readonly isRefused: boolean;
   /** Whether the write succeeded with a reply that could hold a previous value. */
   readonly hasReply: boolean;
+  /** Checks that the row cannot already have had the value, in a log of statements. */
+  readonly isNewValue?: () => boolean;
   /** The key and the number of preceding steps, in a transaction. */
   readonly place?: { readonly key: unknown; readonly step: number };
 }

@@ -10,10 +10,10 @@ import { statedMeaning } from "../normalize/database_meanings.ts";
 import { type Mapping } from "../normalize/mapping.ts";
 import { completionOf, invocationOf } from "../normalize/records/recording.ts";
 import { isAbort } from "../normalize/records/sessions.ts";
-import { valueOf } from "../normalize/records/sql_transaction.ts";
 import {
   isSuccessfulAccess,
   type Statement,
+  valueOf,
 } from "../normalize/records/sql_words.ts";
 import { isNothing } from "../normalize/values.ts";
 import { countIn, type Report } from "./reports.ts";
@@ -109,12 +109,17 @@ function settleUncountedUpdates(statements: StatementLog): void {
   const hasFixedRows = !reports.keys().some(changesExistence);
   if (stated === "ok" || stated === undefined && hasFixedRows) return;
   for (const [row, report] of doubtfulUpdates(statements)) {
-    if (stated === undefined) {
+    if (stated === undefined && mapping.database !== undefined) {
+      log.observe(
+        "Some UPDATEs have no count of rows and may have found no row, so their writes are not checked.",
+      );
+    } else if (stated === undefined) {
       return log.ambiguous(
         `An UPDATE without a count of rows, as on line ${row.line}, is read ` +
           "as writing its value. It may instead have found no row.",
         "update.uncounted=info",
         "update.uncounted=ok",
+        { isAboutDatabase: true },
       );
     }
     reports.set(row, { ...report, isRefused: true });

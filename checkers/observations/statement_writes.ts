@@ -5,8 +5,9 @@
  */
 import { type Mapping } from "../normalize/mapping.ts";
 import { unusedOf } from "../normalize/records/parts.ts";
-import { type Statement } from "../normalize/records/sql_words.ts";
+import { type Statement, valueOf } from "../normalize/records/sql_words.ts";
 import { cellsIn, countIn, type Report } from "./reports.ts";
+import { canonicalJson } from "@glomers/common";
 
 /** PostgreSQL's reply to a write. */
 const COMMAND_TAG = /^(UPDATE|DELETE|INSERT 0) \d+$/;
@@ -25,6 +26,9 @@ export function statementReports(
       response?.output === 1 &&
       (request.value ?? request.input ?? response.value) !== 1
     );
+  const versionOf = (row: Statement): string =>
+    canonicalJson([row.request.key ?? null, valueOf(row, row.response)]);
+  let mentions: Map<string, Statement[]> | undefined;
   return new Map(writes.map((row) => {
     const { f, request, response, responseLine: line } = row;
     const output = response?.names?.output ?? "output";
@@ -45,7 +49,11 @@ export function statementReports(
       }
     }
     const isRefused = countIn(cells.rows) === 0;
-    return [row, { f, cells, line, isRefused, hasReply: true }];
+    const isNewValue = (): boolean =>
+      Boolean(valueOf(row, response)) &&
+      (mentions ??= Map.groupBy(all, versionOf)).get(versionOf(row))?.length ===
+        1;
+    return [row, { f, cells, line, isRefused, hasReply: true, isNewValue }];
   }));
 }
 

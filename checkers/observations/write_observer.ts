@@ -25,17 +25,26 @@ import {
 /** The writes that change only a key that exists. */
 const NEEDS_KEY = /^(update|d|del|delete|remove)$/;
 
+const DUPLICATE_KEY = /^(23505|1062|2601|2627|ORA-00001)$/;
+
 /** Derives the observations of the writes in one history. */
 export class WriteObserver {
   /** An example of a previous value for each function that returns any. */
   readonly #examples = new Map<string, ReportedField>();
   /** The functions that record an absent key instead of omitting the field. */
   readonly #recordsAbsence = new Set<string>();
+  /** The statements that failed on a key that exists, and so do not overwrite one. */
+  readonly #rejectsDuplicates = new Set<string>();
 
   constructor(
     reports: readonly Report[],
     private readonly context: RuleContext,
   ) {
+    for (const { f, response } of context.recording.statements ?? []) {
+      if (DUPLICATE_KEY.test(response?.sqlError?.code ?? "")) {
+        this.#rejectsDuplicates.add(f);
+      }
+    }
     for (const { f, cells: { previous } } of reports) {
       if (previous === undefined) continue;
       if (isEmpty(previous)) this.#recordsAbsence.add(f);
@@ -77,9 +86,11 @@ export class WriteObserver {
     return isEmpty(previous) ? "absent" : { value };
   }
 
-  #existence({ f, cells, isRefused }: Report): Seen | undefined {
+  #existence({ f, cells, isRefused, isNewValue }: Report): Seen | undefined {
     const { rows, "if-absent": condition } = cells;
     const name = fold(f);
+    const isSql = /^(insert|update|delete)$/.test(name);
+    const { database } = this.context.mapping;
     const count = countIn(rows);
     /**
      * Checks that the user has not chosen the lenient meaning of a word.
@@ -97,8 +108,12 @@ export class WriteObserver {
       ]);
       const left = `${name}.${word}`;
       if (stated !== undefined) return stated === strict;
-      if (question) {
-        this.#ask(question, `${left}=${lenient}`, `${left}=${strict}`);
+      // MySQL does not count a row that already had the value.
+      const countsChanges = database === "mysql" || database === "mariadb";
+      const needsValue = countsChanges && left === "update.0" && !rows?.matched;
+      if (needsValue && isNewValue) return isNewValue();
+      if (question && (needsValue || !isSql || !database)) {
+        this.#ask(question, `${left}=${lenient}`, `${left}=${strict}`, isSql);
       }
       return true;
     };
@@ -120,7 +135,13 @@ export class WriteObserver {
       const which = condition ? `${f} with "${condition.field}"` : f;
       const text = `A successful ${which} is read as finding its key absent. ` +
         "It may instead overwrite a key that exists.";
-      return isStrict("exists", ["fail", "ok"], text) ? "absent" : undefined;
+      return isStrict(
+          "exists",
+          ["fail", "ok"],
+          this.#rejectsDuplicates.has(f) ? undefined : text,
+        )
+        ? "absent"
+        : undefined;
     }
     if (count === undefined || !NEEDS_KEY.test(name)) return undefined;
     if (count === 0 && !countIn(rows?.matched)) {
@@ -134,8 +155,16 @@ export class WriteObserver {
     return isStrict("missing", ["fail", "ok"]) ? "present" : undefined;
   }
 
-  #ask(text: string, lenient: string, strict: string): void {
-    this.context.log.ambiguous(text, lenient, strict, IMPOSSIBLE_WRITE);
+  #ask(
+    text: string,
+    lenient: string,
+    strict: string,
+    isAboutDatabase = false,
+  ): void {
+    this.context.log.ambiguous(text, lenient, strict, {
+      anomaly: IMPOSSIBLE_WRITE,
+      isAboutDatabase,
+    });
   }
 }
 

@@ -15,7 +15,6 @@ import { type History, NEMESIS, type Op } from "../history.ts";
 import { unknownFunction, UnknownFunctionError } from "../normalize/advice.ts";
 import { type Ambiguity } from "../normalize/assumptions.ts";
 import { type FieldReading } from "../questions/readings.ts";
-import { asFlags } from "../normalize/mapping.ts";
 import { normalize, type Normalized } from "../normalize/normalize.ts";
 import {
   interpret,
@@ -38,10 +37,12 @@ import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../models/unchecked.ts";
 import { unknownResult } from "../models/unknown_result.ts";
 import {
+  describeKnownLevels,
   withoutOtherViolations,
   withoutPassedLevels,
 } from "../txn/levels/table.ts";
 import { withNearbyFaults } from "../findings/nearby_faults.ts";
+import { ambiguousResult, withPremises } from "../questions/ambiguities.ts";
 
 /**
  * The options for a model, and whether the user specified the consistency
@@ -187,7 +188,9 @@ export function checkPrepared(prepared: Prepared): CheckResult {
   if (notes.length > 0) {
     result = { ...result, notes: [...notes, ...result.notes ?? []] };
   }
-  const hint = open && hintFor(result, open);
+  const hint = result.valid === "unknown"
+    ? describeKnownLevels(result)
+    : open && hintFor(result, open);
   if (hint) result = { ...result, notes: [hint, ...result.notes ?? []] };
   return result.valid === true && prepared.hasRealTime && !isCompact
     ? explainRealTime(history, checker, options, result)
@@ -226,10 +229,15 @@ function checkEvents(
       ? choicesAmong(ambiguities).find((choice) => !isInvalid(choice))
       : undefined;
     if (excuse !== undefined) {
-      result = ambiguousResult(result, decisive(excuse, isInvalid));
+      result = ambiguousResult(
+        result,
+        decisive(excuse, isInvalid),
+        recording.mapping,
+      );
     } else if (result.valid === true && unchecked.length > 0) {
       result = combine(result, uncheckedResult(unchecked));
     }
+    result = withPremises(result, ambiguities, recording.mapping);
     if (unchecked.length > 0) result = withoutPassedLevels(result);
     const listed = result.isolation?.levels.flatMap((row) => row.anomalies);
     const affectsLevels = ({ anomaly }: Ambiguity): boolean =>
@@ -357,35 +365,6 @@ function isInvalidEitherWay(
     if (error instanceof HistoryError) return true;
     throw error;
   }
-}
-
-/**
- * Returns the verdict for a violation that exists only under the strict
- * interpretation of an ambiguous file.
- */
-function ambiguousResult(
-  strict: CheckResult,
-  ambiguities: readonly Ambiguity[],
-): CheckResult {
-  const flags = asFlags(...ambiguities.map(({ entry }) => entry));
-  const violation = findingsOf(strict).at(0)?.details[0];
-  const confirmations = ambiguities.flatMap(({ confirmation }) =>
-    confirmation ?? []
-  );
-  const otherwise = confirmations.length === ambiguities.length
-    ? `With ${asFlags(...confirmations)}`
-    : "Otherwise";
-  return unknownResult(
-    "ambiguous-input",
-    `The history is invalid unless it is read with ${flags}`,
-    [
-      ...ambiguities.map(({ text }) => text),
-      `If that is what the file means, add ${flags} to confirm it.`,
-      ...violation === undefined
-        ? []
-        : [`${otherwise} it is invalid: ${violation}`],
-    ].join(" "),
-  );
 }
 
 /** Makes a violation unknown, because an unrecorded write might explain it. */

@@ -6,7 +6,7 @@
 import { counted } from "@glomers/common";
 import { unknownResult } from "../models/unknown_result.ts";
 import { type CheckResult, combine } from "../result.ts";
-import { withDeadline } from "../util/deadline.ts";
+import { untilDeadline, withDeadline } from "../util/deadline.ts";
 
 /** The time that a check may take. */
 export interface TimeLimit {
@@ -27,7 +27,7 @@ export function withTimeLimit(
   let isReached = false;
   const result = withDeadline(
     () => isReached = elapsed() >= (seconds || Infinity),
-    check,
+    () => untilDeadline(check, () => ({ valid: "unknown" })),
   );
   if (!isReached) return result;
   const headline = `The check reached its time limit of ${seconds} s`;
@@ -53,6 +53,6 @@ function describeCoverage(
     return `It decided ${decided} of ${counted(keyCount, "key")}.`;
   }
   return isolation === undefined
-    ? "It read the whole history, but the search for an order did not finish."
+    ? "It read the whole history, but the search did not finish."
     : "The table of isolation levels shows what was decided.";
 }

@@ -15,8 +15,7 @@ import {
   signalsOf,
   unusedOf,
 } from "../normalize/records/parts.ts";
-import { valueOf } from "../normalize/records/sql_transaction.ts";
-import { type Statement } from "../normalize/records/sql_words.ts";
+import { type Statement, valueOf } from "../normalize/records/sql_words.ts";
 import { stepsIn } from "../normalize/rules/steps.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 

@@ -30,6 +30,7 @@ import { type Draft, type FindingGroup } from "../findings/finding.ts";
 import { token } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
 import { describedDraft, textDraft } from "../findings/build.ts";
+import { spendTime } from "../util/deadline.ts";
 
 interface Element {
   readonly value: unknown;
@@ -318,6 +319,7 @@ function observe(
     }
   }
   if (distinct < values.length) countDuplicates(values, complete, duplicated);
+  spendTime(elements.values.length);
   const missing: AbsentElement[] = [];
   for (const element of elements.values) {
     if (element.shownAt === shownAt) {

@@ -18,13 +18,14 @@ import {
   hasRead,
   microOperationsOf,
   readFact,
+  shows,
   writeClause,
 } from "../findings/micro_operations.ts";
 import { operationAt, outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
 import { canonicalJson, capital, sameJson, times } from "@glomers/common";
-import { displayValue, nameOf } from "../findings/words.ts";
+import { displayValue, keepRelevant, nameOf } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { displayAgainst } from "../findings/differences.ts";
 import { hasFracturedRead } from "../findings/fractured.ts";
@@ -90,15 +91,15 @@ function describeOperations(
   const compared = Array.isArray(instance.values)
     ? instance.values
     : [instance.expected, instance.value];
+  const [value = "element" in instance ? instance.element : instance.value] =
+    evidence?.values ?? [];
   const steps = operationsIn(history, operationsOf(instance))
     .slice(0, MAX_STEPS)
-    .map((operation) => transactionStep(operation, keys, compared));
+    .map((operation) => transactionStep(operation, keys, compared, [value]));
   const reader = endOf(history, instance.op);
   if (reader === undefined) {
     return { headline: keyHeadline(type, instance), steps };
   }
-  const [value = "element" in instance ? instance.element : instance.value] =
-    evidence?.values ?? [];
   const read = { history, instance, reader, key, value };
   return { steps, ...describeRead(type, read, recheck) };
 }
@@ -108,25 +109,35 @@ function describeOperations(
  * given keys.
  *
  * @param compared the values from which a long result must be distinguishable
+ * @param subjects the values or elements that must remain if the step is shortened
  */
 export function transactionStep(
   operation: Pair,
   keys: readonly unknown[],
   compared: readonly unknown[] = [],
+  subjects: readonly unknown[] = [],
 ): Step {
   const { invoke, complete: end = invoke } = operation;
   const isOk = end.type === "ok";
-  const clauses = microOperationsOf(isOk ? end : invoke)
+  const accesses = microOperationsOf(isOk ? end : invoke)
     .filter((part) => keys.some((key) => sameJson(key, part.key)))
-    .filter(({ f }) => isOk || f !== "r")
+    .filter(({ f }) => isOk || f !== "r");
+  const clauses = keepRelevant(
+    accesses,
+    MAX_CLAUSES,
+    ({ value }) =>
+      [...compared, ...subjects].some((subject) => shows(value, subject)),
+  )
     .map(({ f, key, value }) =>
       f === "r"
-        ? say`read ${displayAgainst(value, compared)} from ${nameOf(key)}`
+        ? say`read ${displayAgainst(value, compared, subjects)} from ${
+          nameOf(key)
+        }`
         : writeClause(invoke, end, key, [displayValue(value)]).text
     );
-  const omitted = clauses.length - MAX_CLAUSES;
+  const omitted = accesses.length - MAX_CLAUSES;
   const shown = omitted > 0
-    ? [...clauses.slice(0, MAX_CLAUSES), say`made ${omitted} more accesses`]
+    ? [...clauses, say`made ${omitted} more accesses`]
     : clauses;
   const client = capital(who(invoke));
   return {
@@ -292,10 +303,10 @@ function findWrite(
 /** Returns the timeline of a write and the read that returned it. */
 function writeAndRead(
   writer: Pair,
-  { history, reader, key }: BadRead,
+  { history, reader, key, value }: BadRead,
 ): Step[] {
   return operationsIn(history, [writer.invoke.index, reader.index])
-    .map((operation) => transactionStep(operation, [key]));
+    .map((operation) => transactionStep(operation, [key], [], [value]));
 }
 
 function describeUnwritten(read: BadRead): Description {

@@ -15,9 +15,10 @@ import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
 import { type History } from "../history.ts";
 import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
-import { modelsOf, type TxnOptions } from "./result.ts";
+import { modelsOf, type TxnOptions, undecidedResult } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
 import { type Analysis, type AnalysisObserver } from "./levels/analysis.ts";
+import { untilDeadline } from "../util/deadline.ts";
 
 /** Checks transactions against a single model. */
 export type ModelCheck = (
@@ -45,7 +46,10 @@ export function checkTransactions(
     try {
       const txns = transactions(history, write);
       return checkEachModel(options, (model) => {
-        const analysis = checkModel(txns, model, recheck);
+        const analysis = untilDeadline(
+          () => checkModel(txns, model, recheck),
+          () => ({ result: undecidedResult(model, "the time ran out") }),
+        );
         observe?.(model, analysis);
         return analysis.result;
       });

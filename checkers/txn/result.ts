@@ -25,7 +25,8 @@ import { type History } from "../history.ts";
 import { severityOf } from "./definitions.ts";
 import { anomalyFindings, inconclusiveFinding } from "./findings.ts";
 import { type Transactions } from "./transactions.ts";
-import { type AnalysisObserver } from "./levels/analysis.ts";
+import { type Analysis, type AnalysisObserver } from "./levels/analysis.ts";
+import { untilDeadline } from "../util/deadline.ts";
 
 /** The consistency models to check, by their names in Elle. */
 export interface TxnOptions {
@@ -214,6 +215,22 @@ export function verdict(
         ]),
     ),
   };
+}
+
+/** Runs a check. If the deadline ends it, reports the anomalies that it has found. */
+export function analyzeInTime(
+  anomalies: Anomalies,
+  subject: CheckSubject,
+  check: () => Analysis,
+): Analysis {
+  return untilDeadline(check, () => ({
+    result: verdict(anomalies, subject, {
+      isEmpty: false,
+      isIncomplete: false,
+      undecided: modelsOf(subject.options),
+    }),
+    counts: anomalies.counts,
+  }));
 }
 
 /** Returns the result of a search that could not decide a model. */

@@ -87,6 +87,7 @@ const areas: Record<
   check: () => import("./peers/areas/check.ts"),
   sweep: () => import("./peers/areas/sweep.ts"),
   csv: () => import("./peers/areas/csv.ts"),
+  rows: () => import("./peers/areas/rows.ts"),
   sql: () => import("./peers/areas/sql.ts"),
   list_append_growth: async () => {
     const { transactionRows } = await import("./peers/areas/growth.ts");

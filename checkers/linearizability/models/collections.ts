@@ -7,6 +7,7 @@ import { canonicalJson, parseJson } from "@glomers/common";
 import { type Call, type HistoryModel } from "../model.ts";
 import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /**
  * An operation that adds one element or reads all elements. Elements are
@@ -43,6 +44,7 @@ export const set: HistoryModel<Elements, SetOperation> = {
   mayLeadTo(state, operation) {
     if (operation.f === "add") return true;
     if (state === "lost") return false;
+    spendTime(operation.elements.length);
     const elements = new Set(operation.elements);
     return state.every((element) => elements.has(element));
   },

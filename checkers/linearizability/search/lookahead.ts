@@ -10,6 +10,7 @@
 import { type DraftConfiguration } from "./configurations.ts";
 import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /**
  * The limit on the number of distinct operations that may be possible in more
@@ -241,6 +242,7 @@ export class Lookahead {
 
   #lookFrom(state: number): Prospect {
     const kinds = [...this.#onlyIn.get(state) ?? [], ...this.#anywhere];
+    spendTime(kinds.length);
     let distinguishableUntil = -Infinity;
     const awaited: Kind[] = [];
     for (const kind of kinds) {

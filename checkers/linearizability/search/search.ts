@@ -44,7 +44,7 @@ import { type Interval } from "../model.ts";
 import { Lookahead } from "./lookahead.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, INITIAL, type Transitions } from "./transitions.ts";
-import { isOutOfTime } from "../../util/deadline.ts";
+import { isOutOfTime, untilDeadline } from "../../util/deadline.ts";
 
 /** The result of a search. */
 export interface Linearization {
@@ -101,7 +101,15 @@ export function search(
   limits: Limits,
   looksAhead = true,
 ): Linearization {
-  return new Search(transitions, intervals, looksAhead).run(limits);
+  return untilDeadline(
+    () => new Search(transitions, intervals, looksAhead).run(limits),
+    () => ({
+      linearizable: "unknown",
+      order: [],
+      stuck: [],
+      configurations: 0,
+    }),
+  );
 }
 
 /** The number of expansions between two checks of the deadline. */

@@ -8,6 +8,7 @@ import { has } from "./bits.ts";
 import { type DraftConfiguration } from "./configurations.ts";
 import { type Interval } from "../model.ts";
 import { type Transitions } from "./transitions.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /**
  * The maximum number of running operations, summed over all levels. Larger
@@ -96,6 +97,7 @@ export class Timeline {
       this.runningFrom[level] = running.length;
       if (running.length > MAX_RUNNING) return;
       const before = now.length;
+      spendTime(before);
       for (; begun < levels && begins[ending[begun]] <= ends[id]; begun++) {
         this.bits[ending[begun]] = free.pop() ?? width++;
         now.push(ending[begun]);

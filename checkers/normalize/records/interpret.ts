@@ -53,6 +53,8 @@ export interface InterpretedHistory {
   readonly statements?: readonly Statement[];
   readonly timeline: OrderedEvents;
   readonly hasProcesses: boolean;
+  /** The name of each named process, by its number. */
+  readonly processNames: ReadonlyMap<unknown, string>;
   /**
    * Whether the order of events from different processes reflects real time.
    */
@@ -164,6 +166,7 @@ function interpretRecords(
     operations: withKeyParts(operations, mapping, log, decoder),
     timeline: timelineOf(pairing, file, log),
     hasProcesses: processes.areRecorded,
+    processNames: processes.names,
     hasRealTime: style !== "completions" && format?.hasRealTime !== false,
     fields: decoder.roles,
     log,

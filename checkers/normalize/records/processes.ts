@@ -86,6 +86,15 @@ export class Processes {
     return named?.[0] ?? `${process}`;
   }
 
+  /** The name of each named process, by its final number. */
+  get names(): Map<unknown, string> {
+    return new Map(
+      this.#byName.entries().map((
+        [name, number],
+      ) => [this.#highest - number, name]),
+    );
+  }
+
   /**
    * Assigns final numbers to named processes, starting after the highest
    * process number in the file.
@@ -107,10 +116,11 @@ export class Processes {
       if (process === NEMESIS || process >= 0) continue;
       operation.process = this.#highest - process;
     }
-    const names = [...this.#byName].slice(0, NAMES_SHOWN)
-      .map(([name, number]) => `${name} is ${this.#highest - number}`);
+    const names = [...this.names].slice(0, NAMES_SHOWN).map(([number, name]) =>
+      `${name} is ${number}`
+    );
     if (this.#byName.size > NAMES_SHOWN) names.push("...");
-    // This note is not routine, because findings show only the numbers.
+    // This note is not routine, because diagrams show only the numbers.
     log.observe(`Named processes are numbered: ${names.join(", ")}.`);
   }
 }

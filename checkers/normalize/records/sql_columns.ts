@@ -9,8 +9,7 @@ import { unknownField } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { fieldOf, type RecordParts } from "./parts.ts";
-import { valueOf } from "./sql_transaction.ts";
-import { accessesData, type Statement } from "./sql_words.ts";
+import { accessesData, type Statement, valueOf } from "./sql_words.ts";
 import { unusedFields } from "./suggestions.ts";
 
 const WRITE = /^(insert|update|upsert)$/i;

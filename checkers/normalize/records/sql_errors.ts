@@ -4,9 +4,11 @@
  * @module
  */
 import { type Assumptions } from "../assumptions.ts";
-import { ANY_WORD, asFlags, UnmappedError } from "../mapping.ts";
+import { ANY_WORD, asFlags, type Database, UnmappedError } from "../mapping.ts";
 import { isAbort, isCertainAbort } from "./sessions.ts";
 import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
+import { signalsOf } from "./parts.ts";
+import { meaningOfWord, topicOf } from "../outcome_words.ts";
 
 /** An error whose effect on a transaction had to be assumed. */
 interface Doubt {
@@ -20,6 +22,10 @@ export class Commits {
   readonly #doubts = new Map<string, Doubt>();
   /** Whether statements succeeded after an error that may have undone their transaction. */
   mayHaveRemainder = false;
+  /** Whether a transaction of PostgreSQL went on after an error. */
+  #hasImplicitSavepoints = false;
+
+  constructor(private readonly database: Database | undefined) {}
 
   /** Returns the outcome of a transaction if an error overrides its COMMIT. */
   outcomeOf(rows: readonly Statement[]): "fail" | "info" | undefined {
@@ -38,6 +44,14 @@ export class Commits {
 
   #assume(error: Statement, rows: readonly Statement[]): "ok" | "fail" {
     const { code = ANY_WORD, varies } = error.response?.sqlError ?? {};
+    if (this.#abortsByDefault(error)) {
+      if (isContinued(error, rows)) {
+        this.#hasImplicitSavepoints = true;
+        return "ok";
+      }
+      this.#doubts.getOrInsert(code, { error, assumed: "fail" });
+      return "fail";
+    }
     if (!varies && isSurvived(error, rows)) return "ok";
     const assumed = isAbort(error) && !isContinued(error, rows) ? "fail" : "ok";
     if (varies && isContinued(error, rows)) this.mayHaveRemainder = true;
@@ -45,15 +59,24 @@ export class Commits {
     return assumed;
   }
 
+  #abortsByDefault(error: Statement): boolean {
+    return this.database === "postgres" && !mayHaveRun(error);
+  }
+
   /** Records the questions to ask if a violation depends on the doubts. */
   reportDoubts(log: Assumptions): void {
     for (const [code, { error, assumed }] of this.#doubts) {
+      if (this.#abortsByDefault(error) && !this.#hasImplicitSavepoints) {
+        continue;
+      }
       const entry = (outcome: string): string =>
         `transaction.${code}=${outcome}`;
+      const other = assumed === "ok" ? "fail" : "ok";
+      const isOpen = mayHaveRun(error) || error.response?.sqlError?.isErratic;
       // A single setting has one alternative. Otherwise, only an indeterminate
       // outcome covers every combination.
-      const isOneSetting = this.#doubts.size === 1 && !isAbort(error) &&
-        error.response?.sqlError?.varies;
+      const isAlternative = this.#doubts.size === 1 && code !== ANY_WORD &&
+        !isOpen && !isAbort(error);
       const reading = assumed === "ok"
         ? "its statement. It may instead have rolled back the transaction" +
           (error.outcome === "fail"
@@ -62,10 +85,32 @@ export class Commits {
         : "its transaction, despite the COMMIT. It may instead have undone only the statement.";
       const text =
         `The error on line ${error.responseLine} is read as undoing ${reading}`;
-      if (isOneSetting) log.alternative(text, entry("fail"), entry(assumed));
-      else log.ambiguous(text, entry("info"), entry(assumed));
+      log.ambiguous(
+        text,
+        entry(isAlternative ? other : "info"),
+        entry(assumed),
+        {
+          isAlternative,
+          advice: entry(isOpen ? "info" : other),
+          isAboutDatabase: !mayHaveRun(error),
+          premise: `the error ${
+            code === ANY_WORD ? "" : `${code} `
+          }on line ${error.responseLine} undid ${
+            assumed === "ok" ? "only its statement" : "its transaction"
+          }`,
+        },
+      );
     }
   }
+}
+
+/** Checks for an error that the client, and not the database, may have raised. */
+function mayHaveRun({ outcome, response }: Statement): boolean {
+  if (outcome === "fail") return false;
+  return response === undefined || response.type === "info" ||
+    signalsOf(response).some(({ value }) =>
+      meaningOfWord(value) === "info" || topicOf(`${value}`) !== undefined
+    );
 }
 
 /** Records the doubt about the statements that follow an undone transaction. */

@@ -30,6 +30,7 @@ import {
   accessesData,
   isSuccessfulAccess,
   type Statement,
+  valueOf,
 } from "./sql_words.ts";
 
 const NO_ROWS = "A statement that changed no rows is not read as a write.";
@@ -229,22 +230,6 @@ function unknownOutcome({ responseLine }: Statement): HistoryError {
       "--map status.acked=ok or --map 'error.*=fail'",
     responseLine,
   );
-}
-
-/** Returns the value that a statement with a key read or wrote. */
-export function valueOf(
-  { kind, request }: Statement,
-  response?: RecordParts,
-): unknown {
-  // PostgreSQL's command tag counts the rows, so it is not the value.
-  const isTag = /^SELECT \d+$/.test(`${response?.output}`);
-  if (kind === "read" && isTag && response?.value !== undefined) {
-    return response.value;
-  }
-  const value = kind === "read"
-    ? response?.output
-    : request.value ?? request.input;
-  return value ?? response?.value ?? null;
 }
 
 /** Returns a statement's steps, with the results in `response` if it is given. */

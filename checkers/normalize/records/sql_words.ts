@@ -7,7 +7,7 @@
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { SQL_ERRORS, statedMeaning } from "../database_meanings.ts";
+import { meaningIn, SQL_ERRORS, statedMeaning } from "../database_meanings.ts";
 import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 import { evidenceOf, type SignalReading } from "../signals.ts";
@@ -79,6 +79,22 @@ export function accessesData({ kind }: Statement): boolean {
 
 export function isSuccessfulAccess(row: Statement): boolean {
   return row.outcome === "ok" && accessesData(row);
+}
+
+/** Returns the value that a statement with a key read or wrote. */
+export function valueOf(
+  { kind, request }: Statement,
+  response?: RecordParts,
+): unknown {
+  // PostgreSQL's command tag counts the rows, so it is not the value.
+  const isTag = /^SELECT \d+$/.test(`${response?.output}`);
+  if (kind === "read" && isTag && response?.value !== undefined) {
+    return response.value;
+  }
+  const value = kind === "read"
+    ? response?.output
+    : request.value ?? request.input;
+  return value ?? response?.value ?? null;
 }
 
 /** Returns a savepoint's name. Only double quotes preserve its letter case. */
@@ -180,7 +196,7 @@ export function withSqlOutcome(
     if (parts.type === "fail" && type === "info") break;
     note(signal, type);
     const code = pattern.exec(`${signal.value}`)?.[0] ?? ANY_WORD;
-    const sqlError = { ...meaning, code };
+    const sqlError = { ...meaningIn(mapping.database, meaning), code };
     return { ...parts, unused, signals, type, sqlError, error: signal.value };
   }
   const translated = signals.map((signal): Signal => {

@@ -211,7 +211,7 @@ function readTransactions(
   }
   const reading = {
     log,
-    commits: new Commits(),
+    commits: new Commits(mapping.database),
     times: hasRealTime ? times : undefined,
     reports: statementReports(all, mapping),
   };

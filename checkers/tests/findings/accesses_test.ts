@@ -1,7 +1,8 @@
 /** Tests the order of the reads and writes in the timeline of a cycle. */
 import assert from "node:assert/strict";
-import { transactionHistory } from "@glomers/test-support/histories";
-import { check } from "../../mod.ts";
+import { chunksOf, transactionHistory } from "@glomers/test-support/histories";
+import { check, readHistory } from "../../mod.ts";
+import { plain } from "../../findings/sentence.ts";
 
 /** Returns the values that each step of a cycle's timeline mentions. */
 function valuesByStep(model: string, type: string, text: string): unknown[][] {
@@ -34,4 +35,28 @@ Deno.test("cycles: a write is listed between the reads that surround it", () => 
      append x 1`,
   );
   assert.deepEqual(steps, [[[], 2, [1, 2]], [1]]);
+});
+
+Deno.test("timelines: a shortened list keeps the element in question", () => {
+  const elements = Array.from({ length: 40 }, (_, i) => 100 + i);
+  const appends = elements.map((element) => `append x ${element}`).join(", ");
+  const history = transactionHistory(
+    `${appends}\n\nr x [${elements.toSpliced(25, 0, 120).join(" ")}]`,
+  );
+  const [{ steps }] = check(history, "list-append").findings ?? [];
+  const [write, read] = steps.map(({ text }) => plain(text));
+  assert.match(write, /120/);
+  assert.match(read, /120,…,120/);
+});
+
+Deno.test("timelines: a named client keeps its name", async () => {
+  const log =
+    "client,op,key,value,start,end\nann,put,x,1,1,2\nann,put,x,2,3,4\nbob,get,x,1,5,6\n";
+  for (const model of ["register", "rw-register"]) {
+    const text = JSON.stringify(
+      check(await readHistory(chunksOf(log)), model).findings,
+    );
+    assert.match(text, /client bob/i);
+    assert.doesNotMatch(text, /client \d/i);
+  }
 });

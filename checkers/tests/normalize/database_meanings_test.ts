@@ -1,7 +1,8 @@
 /** Tests of the meanings on which databases differ, and of those that are certain. */
 // cspell:ignore setnx getset
 import assert from "node:assert/strict";
-import { verdictOn } from "@glomers/test-support/histories";
+import { chunksOf, verdictOn } from "@glomers/test-support/histories";
+import { check, readHistory } from "../../mod.ts";
 
 type Case = [
   behavior: string,
@@ -11,20 +12,24 @@ type Case = [
   ...map: string[],
 ];
 
-/** Tests scripts whose rows have the given columns and are separated by spaces. */
+/** Expands a script whose rows have the given columns and are separated by spaces. */
+function logOf(columns: string, script: string): string {
+  const width = columns.split(",").length;
+  const rows = script.split(" ").map((row, i) =>
+    [2 * i + 1, 2 * i + 2, ...`${row},,,,,`.split(",", width)].join()
+  );
+  return [`start,end,${columns}`, ...rows, ""].join("\n");
+}
+
 function testScripts(
   model: string,
   columns: string,
   cases: readonly Case[],
 ): void {
-  const width = columns.split(",").length;
   const grouping = model === "rw-register" ? ["transaction=txn"] : [];
   for (const [behavior, script, expected, ...map] of cases) {
     Deno.test(behavior, async () => {
-      const rows = script.split(" ").map((row, i) =>
-        [2 * i + 1, 2 * i + 2, ...`${row},,,,,`.split(",", width)].join()
-      );
-      const log = [`start,end,${columns}`, ...rows, ""].join("\n");
+      const log = logOf(columns, script);
       const { valid, report } = await verdictOn(log, model, {
         map: [...grouping, ...map],
       });
@@ -35,7 +40,7 @@ function testScripts(
   }
 }
 
-const failing = (code: number, rest = ""): string =>
+const failing = (code: number | string, rest = ""): string =>
   `a,1,BEGIN a,1,INSERT,x,1 a,1,INSERT,y,2,${code} ${rest}a,1,COMMIT`;
 const SEEN = "b,,SELECT,x,1";
 const UNSEEN = "b,,SELECT,x,NULL";
@@ -104,6 +109,141 @@ testScripts("rw-register", "client,txn,op,key,value,error", [
     /add --map update.uncounted=info/,
   ],
 ]);
+
+const [POSTGRES, MYSQL, SQLITE] = ["postgres", "mysql", "sqlite"].map((name) =>
+  `database=${name}`
+);
+const SECOND_ERROR = "c,2,BEGIN c,2,INSERT,z,3,55P03";
+
+testScripts("rw-register", "client,txn,op,key,value,error", [
+  [
+    "an INSERT that can fail on a duplicate key does not overwrite",
+    "a,1,INSERT,x,1 a,,INSERT,x,2,23505 a,,INSERT,x,3",
+    false,
+  ],
+  ["MariaDB's 1020 undoes its transaction", `${failing(1020)} ${SEEN}`, false],
+  [
+    "SQLITE_BUSY may undo its transaction",
+    `${failing("SQLITE_BUSY")} ${UNSEEN}`,
+    /--database/,
+  ],
+  [
+    "SQLite usually undoes only a busy statement",
+    `${failing("SQLITE_BUSY")} ${UNSEEN}`,
+    false,
+    SQLITE,
+  ],
+  [
+    "a question offers the database first",
+    `${failing(23505)} ${UNSEEN}`,
+    /--database.*transaction.23505=fail/s,
+  ],
+  [
+    "advice about one of several errors is definite",
+    `${failing(23505)} ${UNSEEN} ${SECOND_ERROR} c,2,COMMIT`,
+    /transaction.23505=fail/,
+  ],
+  [
+    "an error has one meaning throughout a log",
+    `${failing(23505)} ${SEEN} ${UNSEEN}`,
+    false,
+  ],
+  [
+    "PostgreSQL undoes the transaction",
+    `${failing(23505)} ${UNSEEN} ${UNSEEN}`,
+    true,
+    POSTGRES,
+  ],
+  [
+    "PostgreSQL keeps no write before an error",
+    `${failing(23505)} ${SEEN}`,
+    false,
+    POSTGRES,
+  ],
+  [
+    "PostgreSQL aborts after an unknown error too",
+    `${failing(22003)} ${SEEN}`,
+    false,
+    POSTGRES,
+  ],
+  [
+    "a client's timeout need not abort in PostgreSQL",
+    `${failing("timeout")} ${SEEN}`,
+    true,
+    POSTGRES,
+  ],
+  [
+    "implicit savepoints reopen the question",
+    `${failing(23505)} ${SEEN} ${SECOND_ERROR} c,2,INSERT,z,4 c,2,COMMIT`,
+    /transaction.23505=ok/,
+    POSTGRES,
+  ],
+  [
+    "MySQL's lock timeout undoes its statement",
+    `${failing(1205)} ${UNSEEN}`,
+    false,
+    MYSQL,
+  ],
+  [
+    "an entry overrides the database",
+    `${failing(1205)} ${UNSEEN} ${UNSEEN}`,
+    true,
+    MYSQL,
+    "transaction.1205=fail",
+  ],
+]);
+
+testScripts("rw-register", "client,txn,op,key,value,rows", [
+  [
+    "PostgreSQL counts a row that has the value",
+    "a,1,INSERT,x,1,1 a,,UPDATE,x,1,0",
+    false,
+    POSTGRES,
+  ],
+  [
+    "MySQL omits a row that has the value",
+    "a,1,INSERT,x,1,1 a,,UPDATE,x,1,0",
+    true,
+    MYSQL,
+  ],
+  [
+    "MySQL counts a row that gets a new value",
+    "a,1,INSERT,x,1,1 a,,UPDATE,x,2,0",
+    false,
+    MYSQL,
+  ],
+  [
+    "an INSERT of a named database does not overwrite",
+    "a,1,INSERT,x,1,1 a,,INSERT,x,2,1",
+    false,
+    SQLITE,
+  ],
+]);
+
+Deno.test("a valid verdict names the assumed errors and the entries that matched nothing", async () => {
+  const log = logOf(
+    "client,txn,op,key,value,error",
+    `${failing(23505)} ${SEEN} ${SECOND_ERROR} c,2,COMMIT`,
+  );
+  const notesWith = async (...map: string[]): Promise<string[]> => {
+    const history = await readHistory(chunksOf(log), {
+      map: ["transaction=txn", ...map],
+    });
+    const { valid, notes = [] } = check(history, "rw-register");
+    assert.equal(valid, true);
+    return notes.filter((note) => /assumes|matched/.test(note));
+  };
+  const [assumed, ...others] = await notesWith();
+  assert.match(assumed, /23505.*55P03.*--database/);
+  assert.deepEqual(others, []);
+  assert.deepEqual(await notesWith("transaction.error=ok", "key=key"), []);
+  const [unmatched] = await notesWith(
+    MYSQL,
+    "status.conflict=fail",
+    "key=key,row",
+  );
+  assert.match(unmatched, /^--map key=row --map status.conflict=fail /);
+});
 
 const DELETED = "a,1,INSERT,x,1,1 a,,DELETE,x,,1";
 

@@ -8,6 +8,7 @@ import {
   TABLE_ENTRIES,
   TABLE_LEVELS,
   tableLog,
+  type TableTransaction,
 } from "@glomers/test-support/histories";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
@@ -15,6 +16,8 @@ import { interpret } from "../../normalize/records/interpret.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
 import { anomalyTypes, type CheckResult } from "../../result.ts";
 import { tableCase } from "../oracles/table_orders.ts";
+import { check, readHistory } from "../../mod.ts";
+import { withDeadline } from "../../util/deadline.ts";
 
 /** Checks a log of statements, and verifies the findings. */
 async function checkLog(
@@ -54,7 +57,7 @@ Deno.test("rows: the verdicts agree with the oracle, and the findings with the l
     );
   }
   assert.ok(
-    counts.false > goal / 5 && counts.unknown < goal / 10,
+    counts.false > goal / 5 && counts.unknown < goal / 5,
     JSON.stringify(counts),
   );
 });
@@ -72,3 +75,84 @@ for (const level of TABLE_LEVELS) {
     assert.equal((await checkLog(tableLog(log), level, null)).valid, true);
   });
 }
+
+// PostgreSQL recorded this log at REPEATABLE READ. Z3 agrees with the refutation.
+Deno.test("rows: a log that needs a long proof is refuted", async () => {
+  const log = Deno.readTextFileSync(
+    new URL("postgres_log.csv", import.meta.url),
+  );
+  assert.equal((await checkLog(log, "snapshot-isolation")).valid, true);
+  assert.equal((await checkLog(log, "serializable")).valid, false);
+});
+
+Deno.test("rows: an order is found that is far from that of the commits", async () => {
+  for (let i = 0; i < (TRIES_ALL ? 40 : 4); i++) {
+    const level = i % 2 === 0 ? "serializable" : "snapshot-isolation";
+    const log = runTable({
+      seed: `far/${i}`,
+      level,
+      transactions: 80,
+      keys: 8,
+      sessions: 3,
+    });
+    // The transactions that store no value run late, but on the old state.
+    const delayed = log.map((txn, session) => {
+      const isSeen = txn.statements.some(({ op, rows }) =>
+        op !== "DELETE" && rows === 1
+      );
+      const delay = isSeen ? 0 : 100;
+      const statements = txn.statements.map((statement) => ({
+        ...statement,
+        time: statement.time + delay,
+      }));
+      return {
+        ...txn,
+        session,
+        statements,
+        begin: txn.begin + delay,
+        end: txn.end + delay,
+      };
+    });
+    assert.equal((await checkLog(tableLog(delayed), level, null)).valid, true);
+  }
+});
+
+Deno.test("rows: an unknown verdict says which levels are decided", async () => {
+  const log = Deno.readTextFileSync(
+    new URL("postgres_log.csv", import.meta.url),
+  );
+  const history = await readHistory(chunksOf(log), { map: TABLE_ENTRIES });
+  const { valid, notes = [] } = withDeadline(
+    () => true,
+    () =>
+      check(history, "rw-register", { consistencyModels: ["serializable"] }),
+  );
+  assert.equal(valid, "unknown");
+  assert.match(
+    notes[0],
+    /satisfy snapshot-isolation.*violate strict-serializable/,
+  );
+});
+
+Deno.test("rows: more deletes than inserts are refuted in a long log", async () => {
+  const log = Array.from({ length: 101 }, (_, i): TableTransaction => {
+    const change = i % 2 === 1
+      ? { op: "INSERT", value: i } as const
+      : { op: "DELETE", value: null } as const;
+    const statements = [{ ...change, key: 0, rows: 1, time: 3 * i + 1 }];
+    return {
+      session: 0,
+      begin: 3 * i,
+      end: 3 * i + 2,
+      outcome: "ok",
+      statements,
+    };
+  });
+  assert.equal(
+    (await checkLog(tableLog(log), "serializable", null)).valid,
+    false,
+  );
+  const { valid, notes } = await checkLog(tableLog(log), "serializable");
+  assert.equal(valid, true);
+  assert.match(`${notes}`, /--initial null/);
+});

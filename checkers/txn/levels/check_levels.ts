@@ -8,7 +8,7 @@ import {
   weakerThan,
 } from "../../dependencies/consistency_models.ts";
 import { type History } from "../../history.ts";
-import { type CheckResult } from "../../result.ts";
+import { anomalyTypes, type CheckResult } from "../../result.ts";
 import { hasNoDependencies } from "../each_model.ts";
 import { modelsOf, type TxnOptions } from "../result.ts";
 import { type Analysis } from "./analysis.ts";
@@ -18,6 +18,9 @@ import { ALL_LEVELS_HINT, type IsolationLevel } from "./table.ts";
 import { isOutOfTime } from "../../util/deadline.ts";
 
 const STRICT = "strict-serializable";
+
+/** The length of a history whose quick checks may still run after the deadline. */
+const GRACE_EVENTS = 20_000;
 
 const STATUS_OF_VERDICT = {
   true: "not violated",
@@ -75,6 +78,15 @@ export function checkLevels<Options extends LevelOptions>(
     // A level that is satisfied settles the weaker ones, so start at the top.
     for (const level of names.filter(isCheckable).toReversed()) {
       if (!knowledge.isSettled(level) && !isOutOfTime()) checkModels([level]);
+    }
+  }
+  if (
+    result.valid === "unknown" && anomalyTypes(result).includes("undecided")
+  ) {
+    // These two need little search, and bound the level that was left open.
+    for (const level of [STRICT, "read-committed"].filter(isCheckable)) {
+      const hasTime = history.length <= GRACE_EVENTS || !isOutOfTime();
+      if (hasTime && !knowledge.isSettled(level)) checkModels([level]);
     }
   }
   const levels = names.map((level): IsolationLevel => {

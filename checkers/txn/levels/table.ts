@@ -141,3 +141,22 @@ export function describeLevelAnomalies(
     ? ["as in the previous row"]
     : ["as in the previous row, and", ...added];
 }
+
+/** Names the strongest level that holds and the weakest that is violated, if any. */
+export function describeKnownLevels(
+  { isolation }: WithTable,
+): string | undefined {
+  const passed = isolation?.levels.findLast(({ status }) =>
+    status === "not violated"
+  );
+  const violated = isolation?.levels.find(({ status }) =>
+    status === "violated"
+  );
+  const facts = [
+    ...passed ? [`satisfy ${passed.level}`] : [],
+    ...violated ? [`violate ${violated.level}`] : [],
+  ];
+  return facts.length === 0
+    ? undefined
+    : `The history is known to ${facts.join(" and to ")}.`;
+}

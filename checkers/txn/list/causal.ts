@@ -27,6 +27,7 @@ import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 import { NIL } from "../transactions.ts";
 import { needsSearch } from "../visibility.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /**
  * The maximum number of vertex visits. Each transaction and each append is
@@ -174,6 +175,7 @@ class Search {
     const known = new Int32Array(this.#size);
     ranges.forEach(({ first, last }, k) => {
       if (last <= first) return;
+      spendTime(last - first);
       for (const append of appends[k]) {
         place[append.txn] = Math.max(place[append.txn], append.place);
       }

@@ -51,6 +51,7 @@ import { decideUnseen } from "./snapshots.ts";
 import { ListVersions, NOBODY, UNSEEN } from "./versions.ts";
 import {
   addTimeOrders,
+  analyzeInTime,
   modelsOf,
   prohibitedBy,
   requiresKeyRealtime,
@@ -100,10 +101,7 @@ export function checkListAppend(
       const lists = new ListVersions(txns);
       const proven = proveLists(lists, model);
       if (proven !== undefined) return { result: { valid: true }, proven };
-      return new ListAppend(lists).check(
-        { consistencyModels: [model] },
-        recheck,
-      );
+      return checkModel(txns, model, recheck, lists);
     }),
   );
 }
@@ -124,9 +122,18 @@ export function searchListAppend(
   );
 }
 
-function checkModel(txns: Transactions, model: string, recheck?: Recheck) {
-  const checker = new ListAppend(new ListVersions(txns));
-  const analysis = checker.check({ consistencyModels: [model] }, recheck);
+function checkModel(
+  txns: Transactions,
+  model: string,
+  recheck?: Recheck,
+  lists = new ListVersions(txns),
+) {
+  const checker = new ListAppend(lists);
+  const options = { consistencyModels: [model] };
+  const analysis = analyzeInTime(checker.found, {
+    history: txns.history,
+    options,
+  }, () => checker.check(options, recheck));
   return { ...analysis, anomalies: checker.found };
 }
 

@@ -22,6 +22,7 @@
  */
 import { type Pairs } from "./pairs.ts";
 import { INITIAL, type Registers } from "./registers.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /** The maximum number of steps that `inferByKey` may take. */
 const BUDGET = 400_000_000;
@@ -173,6 +174,7 @@ function inferBySession(
   const none: Clock = [];
 
   const inferOne = (clock: Clock, r: number) => {
+    spendTime(CHUNK * clock.length);
     const x = readKey[r];
     const t1 = readFrom[r];
     const known = t1 === INITIAL ? none : clocks[t1] ?? none;
@@ -335,6 +337,7 @@ function inferByKey(
         if (from !== INITIAL) past = union(past, propagated[from] ?? noWriters);
       }
       steps += 1 + readStart[t + 1] - readStart[t] + past.length;
+      spendTime(1 + past.length);
       if (steps > BUDGET) return false;
       if (readOfKey >= 0) {
         const t1 = readFrom[readOfKey];

@@ -59,6 +59,7 @@ import {
 import { registersOf } from "./registers.ts";
 import {
   addTimeOrders,
+  analyzeInTime,
   modelsOf,
   prohibitedBy,
   requiresKeyRealtime,
@@ -178,7 +179,11 @@ function checkModel(
   recheck?: Recheck,
 ) {
   const checker = new RwRegister(new RegisterVersions(txns, canBeInitial));
-  const analysis = checker.check({ consistencyModels: [model] }, recheck);
+  const options = { consistencyModels: [model] };
+  const analysis = analyzeInTime(checker.found, {
+    history: txns.history,
+    options,
+  }, () => checker.check(options, recheck));
   return { ...analysis, anomalies: checker.found };
 }
 

@@ -37,6 +37,7 @@ import { transactionOf, type Transactions } from "../transactions.ts";
 import { violations, type WeakDecision } from "./weak.ts";
 import { writtenBy } from "./weak_models.ts";
 import { type FindingType } from "../../findings/finding_kinds.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 type Guarantee = "read-your-writes" | "monotonic-reads" | "PRAM";
 
@@ -134,6 +135,7 @@ function findViolations(
       const to = readFrom[r] === INITIAL ? INITIAL : writeOf(readFrom[r], key);
       const ownWrites = written[session].get(key) ?? [];
       if (guarantee !== "monotonic-reads" && ownWrites.length > 0) {
+        spendTime(ownWrites.length);
         const place = ownWrites.indexOf(to);
         const from = place < 0 ? ownWrites.length - 1 : place - 1;
         const step = { from: ownWrites[from], to, earlier: -1, later: r };

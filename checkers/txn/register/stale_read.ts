@@ -134,7 +134,12 @@ function staleReadFinding(
       say`${capital(who(invocations[txn]))} began a transaction.`,
     );
   const end = (txn: number): Step =>
-    transactionStep({ invoke: invocations[txn], complete: ops[txn] }, [key]);
+    transactionStep(
+      { invoke: invocations[txn], complete: ops[txn] },
+      [key],
+      [],
+      [oldValue, newValue],
+    );
   const client = capital(who(ops[reader]));
   const headline = say`${client} read ${token(oldValue)} from ${
     nameOf(key)

@@ -261,7 +261,7 @@ class ViolationFormatter {
         `${stringifyJson(this.txns.keys[readKey[r]])} from ${a}`;
     }
     if (hasSessions && sessionOf[t] === sessionOf[other]) {
-      return `client ${this.#op(t).process} ran after ${a}`;
+      return `${who({ ...this.#op(t), node: undefined })} ran after ${a}`;
     }
     const between = this.#path(other, t).slice(1)
       .map(({ from }) => this.#name(from, names));

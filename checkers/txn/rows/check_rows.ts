@@ -54,7 +54,7 @@ interface Pass {
 /** The models that the order of commits can prove, beginning with the stronger. */
 const TIMED_MODELS = ["strict-serializable", "strong-snapshot-isolation"];
 
-const implies = (model: string, other: string): boolean =>
+export const implies = (model: string, other: string): boolean =>
   weakerThan([model]).has(canonical(other));
 
 const loosen: Pass["adapt"] = (lookup) =>
@@ -104,7 +104,10 @@ export class RowCheck {
   readonly #txns: Transactions;
   readonly #registers: Registers;
 
-  constructor(versions: RegisterVersions, private readonly table: Table) {
+  constructor(
+    private readonly versions: RegisterVersions,
+    private readonly table: Table,
+  ) {
     const txns = this.#txns = versions.txns;
     const everyTransaction = new Uint8Array(txns.count).fill(1);
     this.#registers = registersOf(
@@ -112,6 +115,14 @@ export class RowCheck {
       everyTransaction,
       (version) => versions.seenWriter(version),
     );
+  }
+
+  /** Returns a check of the reads alone. */
+  withoutObservations(): RowCheck {
+    const lookups = this.table.lookups.filter(({ statement }) =>
+      statement.read !== undefined
+    );
+    return new RowCheck(this.versions, { ...this.table, lookups });
   }
 
   /** Checks whether a transaction looked at a row that another one wrote. */
@@ -151,7 +162,7 @@ export class RowCheck {
   check(model: string): CheckResult {
     const [decision, pass] = this.#decideAll(model, (pass) => {
       // Most databases preserve session order, which makes the problem easier.
-      const easier = pass.time === "any" &&
+      const easier = pass.time === "any" && pass !== READ_COMMITTED &&
         this.#decide({ ...pass, time: "process" }, 1);
       return easier && easier.valid === true ? easier : this.#decide(pass);
     });

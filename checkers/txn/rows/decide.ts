@@ -39,9 +39,10 @@ export function decideRows(
   rounds = Infinity,
 ): RowDecision {
   const quick = quickSteps(original);
-  const search = new RowSearch(original);
-  const first = search.run(quick);
-  if (first.valid !== "unknown" || rounds === 0) return first;
+  if (original.hasTimes || rounds === 0) {
+    const first = new RowSearch(original).run(quick);
+    if (first.valid !== "unknown" || rounds === 0) return first;
+  }
 
   const exact = {
     ...original,
@@ -53,6 +54,9 @@ export function decideRows(
   }
   const hint = relaxed ?? original.hint;
   const problem = { ...original, hint };
+  const search = new RowSearch(problem);
+  const second = search.run(quick);
+  if (second.valid !== "unknown") return second;
 
   for (let round = 0, steps = quick; round < rounds; round++, steps *= 2) {
     // A local search can trap itself, so each round has a new one.

@@ -196,7 +196,7 @@ function stepOf(
 ): Step {
   const relevant = keysOf(txn).some(among(keys)) ? keys : keysOf(txn);
   const isRelevant = among(relevant);
-  const step = transactionStep(txn, relevant, [null]);
+  const step = transactionStep(txn, relevant, [], [null]);
   const clauses = keepRelevant(
     observationsOf(txn.invoke).filter(({ key }) => isRelevant(key)),
     MAX_OBSERVATIONS,

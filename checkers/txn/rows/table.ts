@@ -57,23 +57,13 @@ export interface Table {
   readonly lookups: readonly Lookup[];
 }
 
-/**
- * Returns undefined if every row may exist throughout, so that the ordinary
- * checker misses nothing.
- *
- * @param versions versions that `checkRegisters` has examined
- */
+/** @param versions versions that `checkRegisters` has examined */
 export function tableOf(
   { txns, zeros }: RegisterVersions,
   { mayStartEmpty, hasNoRows = false, hasRealTime = true }: Start,
-): Table | undefined {
+): Table {
   const rows = rowsOf(txns, hasRealTime);
-  const mayBeMissing = ({ startsAbsent, statements }: Row): boolean =>
-    startsAbsent ||
-    statements.some(({ written, seen }) =>
-      written === NIL || hasNoRows && seen
-    );
-  if (!rows.some(mayBeMissing)) return undefined;
+
   const attributes: Attribute[] = [];
   const lookups: Lookup[] = [];
   for (const [row, { key, statements, startsAbsent }] of rows.entries()) {

@@ -5,7 +5,7 @@
  */
 import { Anomalies } from "../../findings/anomalies.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
-import { OBSERVATIONS } from "../../observations/observation.ts";
+import { observationsOf } from "../../observations/observation.ts";
 import { checkDeletes, type ModelResult } from "../deletes/deletes.ts";
 import { hasDeletes } from "../deletes/sources.ts";
 import { hasNoDependencies, type ModelCheck } from "../each_model.ts";
@@ -16,8 +16,27 @@ import {
   withZerosNote,
 } from "../register/versions.ts";
 import { type Transactions } from "../transactions.ts";
-import { isSolvable, RowCheck } from "./check_rows.ts";
+import { implies, isSolvable, RowCheck } from "./check_rows.ts";
 import { type Start, tableOf } from "./table.ts";
+import { type CheckResult } from "../../result.ts";
+
+/** The models whose proof settles a weaker one that has no decision procedure. */
+const DECIDED_MODELS = [
+  "causal",
+  "snapshot-isolation",
+  "serializable",
+  "strong-session-serializable",
+];
+
+/** If every row may exist throughout, the ordinary check misses nothing. */
+function mayLackRows(txns: Transactions, { hasNoRows }: Start): boolean {
+  return hasDeletes(txns) ||
+    txns.invocations.some((invocation) =>
+      observationsOf(invocation).some(({ f, seen }) =>
+        hasNoRows || f === "insert" || seen === "absent"
+      )
+    );
+}
 
 /** @param check a check that ignores what has more than one possible source */
 export function withRows(
@@ -26,39 +45,45 @@ export function withRows(
   check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
 ): ModelCheck {
   return (txns, model, recheck) => {
-    if (
-      !hasDeletes(txns) && !txns.invocations.some((op) => OBSERVATIONS in op)
-    ) {
+    if (!mayLackRows(txns, start)) {
       return check(txns, model, recheck);
     }
     const versions = new RegisterVersions(txns, canBeInitial);
     const anomalies = new Anomalies(txns.history);
     checkRegisters(versions, anomalies, false);
-    const table = tableOf(versions, start);
-    const rows = table && new RowCheck(versions, table);
-    const isRelated = rows?.hasDependencies() ?? true;
-    const proof = isRelated && anomalies.counts.size === 0 &&
-      rows?.proveFromCommits(model);
+    const rows = new RowCheck(versions, tableOf(versions, start));
+    const isRelated = rows.hasDependencies();
+    const mayProve = isRelated && anomalies.counts.size === 0 &&
+      (start.hasRealTime !== false || hasDeletes(txns));
+    const proof = mayProve && rows.proveFromCommits(model);
     if (proof) {
       return { ...proof, result: withZerosNote(proof.result, versions) };
     }
 
     // A violation that needs no choice of sources has the clearer explanation.
     const ordinary = check(txns, model, recheck);
+    if (ordinary.result.valid === false) return ordinary;
     const { counts } = ordinary;
-    const needsRetries = hasDeletes(txns) && !isSolvable(model);
-    if (ordinary.result.valid === false || !rows && !needsRetries) {
-      return ordinary;
+    let reads = ordinary.result;
+    if (hasDeletes(txns) && !isSolvable(model)) {
+      const onlyReads = rows.withoutObservations();
+      const checkReads = (level: string): CheckResult =>
+        isSolvable(level)
+          ? onlyReads.check(level)
+          : checkDeletes(txns, level, start.mayStartEmpty, (unique) =>
+            check(unique, level));
+      reads = mayProve && onlyReads.proveFromCommits(model)
+        ? { valid: true }
+        : checkReads(model);
+      const stronger = DECIDED_MODELS.find((level) =>
+        implies(level, model) && level !== model
+      );
+      if (
+        mayProve && reads.valid === "unknown" && stronger &&
+        checkReads(stronger).valid === true
+      ) reads = { valid: true };
+      if (reads.valid === false) return { result: reads, counts };
     }
-    const reads = needsRetries
-      ? checkDeletes(
-        txns,
-        model,
-        start.mayStartEmpty,
-        (unique) => check(unique, model),
-      )
-      : ordinary.result;
-    if (reads.valid === false || !rows) return { result: reads, counts };
 
     const result = rows.check(model);
     if (result.valid !== true) return { result, counts };

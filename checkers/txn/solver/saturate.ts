@@ -16,6 +16,7 @@ import {
   type SolverEdge,
   type WriterPair,
 } from "./problem.ts";
+import { spendTime } from "../../util/deadline.ts";
 
 /** The inferred orders, or a proof that the problem has no solution. */
 export interface Saturation {
@@ -229,6 +230,7 @@ class Saturator {
     const known = this.#inferences.length;
     for (let k = 0; k + 1 < start.length; k++) {
       for (let i = start[k]; i < start[k + 1]; i++) {
+        spendTime(start[k + 1] - start[k]);
         for (let j = start[k]; j < start[k + 1]; j++) {
           if (i !== j) this.#test(to[i], to[j], known);
         }

@@ -27,7 +27,8 @@ export function unsupportedActors(text: string, evidence: Evidence): string[] {
   const clients = text.matchAll(CLIENT)
     .filter(([, process, node]) =>
       !evidence.events.some((event) =>
-        `${event.process}` === process &&
+        `${Object(event)[Symbol.for("client name")] ?? event.process}` ===
+          process &&
         (node === undefined || event.node === node)
       )
     )

@@ -44,3 +44,35 @@ export function hasPrematureStatement(
         isRead && writes.every((write) => at < write.at)
       );
 }
+
+/** A clause about one key, with a number, null or nothing as its value. */
+const ACCESS =
+  /\b(?:(wrote|read) (\d*|null|undefined) (?:to|from)|deleted) key (\d+)\b/g;
+const FOUND = /\b(insert|update|delete) of key (\d+) found (no|a) /g;
+
+/** Describes each statement in a step that its transaction does not contain. */
+export function inventedStatements(
+  text: string,
+  events: readonly Op[],
+): string[] {
+  const txns = events.filter(({ f }) => f === "txn");
+  if (txns.length === 0) return [];
+  const steps = txns.flatMap(({ value }) => value).filter(Array.isArray);
+  const observations = txns.flatMap((txn) =>
+    Object(txn).observedByWrites ?? []
+  );
+  return [
+    ...text.matchAll(ACCESS).filter(([, verb, shown = "null", name]) =>
+      !steps.some(([f, key, value = null]) =>
+        f.startsWith("r") === (verb === "read") && `${key}` === name &&
+        `${value}` === shown
+      )
+    ),
+    ...text.matchAll(FOUND).filter(([, verb, name, article]) =>
+      !observations.some(({ f, key, seen }) =>
+        f === verb && `${key}` === name &&
+        seen === (article === "no" ? "absent" : "present")
+      )
+    ),
+  ].map(([clause]) => `"${clause}" is not a statement of the transaction`);
+}

@@ -21,7 +21,7 @@ import {
   unsupportedValues,
 } from "./names.ts";
 import { indexEvents, type Recorded, TIME_TOLERANCE } from "./recorded.ts";
-import { statementsAbout } from "./statements.ts";
+import { inventedStatements, statementsAbout } from "./statements.ts";
 import { format } from "./values.ts";
 import { claimedEffect, unsupportedClaims } from "./vocabulary.ts";
 import { unmetDefinition } from "./definitions.ts";
@@ -198,6 +198,7 @@ function checkStep(
     ...checkEffect(step, recorded),
     ...checkWords(wordsOf(text), facts, recorded),
     ...under("value", unsupportedValues(text, evidence)),
+    ...under("claim", inventedStatements(textOf(text), evidence.events)),
   ];
 }
 

@@ -12,10 +12,15 @@ import {
   RECORD_FORMATS,
   type RecordFormat,
   recordsOf,
+  runTable,
+  TABLE_ENTRIES,
+  TABLE_LEVELS,
+  tableLog,
   WORKLOADS,
 } from "@glomers/test-support/histories";
 import { COLUMN_NAMES, extraColumns } from "./columns.ts";
 import { statementsOf } from "./statements.ts";
+import { tableCase } from "@glomers/checkers/oracles";
 
 export interface Log {
   readonly name: string;
@@ -35,6 +40,8 @@ const LONG_SHARE = 0.15;
 /** The share of requests without faults, at which about 3% time out. */
 const RELIABILITY = 0.9;
 const SQL_SHARE = 0.25;
+/** The share of logs from a simulated table with concurrent inserts and deletes. */
+const TABLE_SHARE = 0.2;
 const MAX_SEED = 1e9;
 
 // These lists repeat each choice in proportion to its frequency.
@@ -54,6 +61,9 @@ const MODEL_GROUPS = [
 ];
 
 export function generateLog(name: string): Log {
+  if (new Random(`${name}/kind`).chance(TABLE_SHARE)) {
+    return generateTableLog(name);
+  }
   const random = new Random(name);
   const isSql = random.chance(SQL_SHARE);
   const model = isSql ? "rw-register" : random.pick(random.pick(MODEL_GROUPS));
@@ -94,5 +104,43 @@ export function generateLog(name: string): Log {
     flags: ["--model", model, ...isSql ? ["--map", "transaction=txn_id"] : []],
     format,
     text: RECORD_FORMATS[format](records),
+  };
+}
+
+/**
+ * Returns a long log that is checked at its own level, or a short one that is
+ * checked at any level and whose verdict comes from the brute-force oracle.
+ */
+function generateTableLog(name: string): Log {
+  const random = new Random(name);
+  const own = random.pick(TABLE_LEVELS);
+  const { log, level, model, startsEmpty, isValid } = random.chance(0.75)
+    ? tableCase(name)
+    : {
+      log: runTable({
+        seed: name,
+        level: own,
+        transactions: 3 * USUAL_LENGTH,
+        keys: 10,
+        sessions: 5,
+        timeouts: 0.03,
+      }),
+      level: own,
+      model: own,
+      startsEmpty: random.chance(0.5),
+      isValid: true,
+    };
+  return {
+    name,
+    truth: isValid ? "valid" : "invalid",
+    description:
+      `SQL table at ${level}, ${log.length} transactions, checked against ${model}`,
+    flags: [
+      ...["--model", "rw-register", "--consistency-models", model],
+      ...TABLE_ENTRIES.flatMap((entry) => ["--map", entry]),
+      ...startsEmpty ? ["--initial", "null"] : [],
+    ],
+    format: "csv",
+    text: tableLog(log),
   };
 }

@@ -4,8 +4,11 @@
  *
  * @module
  */
-import { acceptableSums } from "@glomers/checkers/util";
+import { PossibleSums } from "@glomers/checkers/util";
 import { eventsOf, type Operation, type RunDocument } from "@glomers/analysis";
+
+/** The limit on the ranges of possible sums, which keeps the page responsive. */
+const MAX_RANGES = 20_000;
 
 /** A read and the range of sums that were possible when it was performed. */
 export interface SumRead {
@@ -94,8 +97,8 @@ export function readsOfSums(run: RunDocument): SumRead[] {
 }
 
 /**
- * Returns a predicate that tests whether the checker accepts a sum for a final
- * read.
+ * Returns a predicate that is false for the sums that a final read is known not
+ * to allow.
  */
 function acceptableBy({ operations }: RunDocument): (sum: number) => boolean {
   let definite = 0n;
@@ -106,8 +109,8 @@ function acceptableBy({ operations }: RunDocument): (sum: number) => boolean {
     if (type === "ok") definite += BigInt(delta);
     else maybe.push(BigInt(delta));
   }
-  const sums = acceptableSums(definite, maybe);
-  return (sum) => sums.some(([a, b]) => a <= sum && sum <= b);
+  const sums = new PossibleSums(definite, maybe, MAX_RANGES);
+  return (sum) => sums.has(BigInt(sum)) !== false;
 }
 
 function addDelta(sums: Sums, delta: number): void {

@@ -16,7 +16,11 @@ import {
 } from "@glomers/flags";
 import { resolve } from "node:path";
 import { Arguments, type Command } from "@glomers/flags/command";
-import { formatNames, validateMapEntry } from "@glomers/checkers/files";
+import {
+  DATABASES,
+  formatNames,
+  validateMapEntry,
+} from "@glomers/checkers/files";
 import {
   type Checker,
   checkers,
@@ -89,6 +93,14 @@ export const checkFlags = {
     default: formatNames[0],
   })),
   "map": mapFlag,
+  "database": optional(oneOf(DATABASES, {
+    value: "NAME",
+    help: `read errors and counts of rows as this SQL database means them: ${
+      DATABASES.join(", ")
+    }`,
+    see: "[SQL logs](histories.md#sql-logs)",
+    default: DATABASES[0],
+  })),
   "convert": text({
     value: "FILE",
     help:
@@ -133,6 +145,7 @@ export const checkSyntax: Command = {
     "Input": [
       "format",
       "map",
+      "database",
       "convert",
       "print-converter",
       "merge",
@@ -157,7 +170,7 @@ export interface CheckCommandOptions extends ReportOptions {
   /** The time limit for each history in seconds, or 0 for none. */
   readonly timeLimit: number;
   readonly format: string | undefined;
-  /** The entries of `--map`. */
+  /** The entries of `--map`, and the one that `--database` stands for. */
   readonly map: readonly string[];
   /** The path of the converter. */
   readonly convert: string | undefined;
@@ -238,7 +251,7 @@ export async function parseCheckOptions(
     ...checkSyntax,
     hidden: { ...ignored, ...modelFlags, ...checker?.flags },
   });
-  const { format, ...output } = given.values(checkFlags);
+  const { format, map, database, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {
     throw new UsageError(
       "check requires history files or run folders, or - to read stdin",
@@ -249,6 +262,7 @@ export async function parseCheckOptions(
     names: given.words,
     checker,
     format,
+    map: database === undefined ? map : [...map, `database=${database}`],
     ...output,
     notes: ["model", "workload", "consistency-models"].flatMap((flag) =>
       repetitionNotes(given, flag)
