@@ -18,6 +18,7 @@ import {
 } from "./describe_transaction.ts";
 import { functionOf, recordsDeletes } from "./deletes.ts";
 import { displayValue, isNothing, nameOf } from "./words.ts";
+import { displayAgainst } from "./differences.ts";
 
 /**
  * Returns the operation to which an event belongs.
@@ -263,9 +264,9 @@ const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
   transfer: regular("move", "moved", describeTransfer),
   drain: {
     attempt: () => say`drain the queue`,
-    success: (_, output) =>
+    success: (_, output, { values }) =>
       say`drained the queue and got ${
-        isNothing(output) ? "nothing" : displayValue(output)
+        isNothing(output) ? "nothing" : displayAgainst(output, [], values)
       }`,
   },
   generate: {

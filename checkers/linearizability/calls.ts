@@ -5,7 +5,14 @@
  * @module
  */
 import { canonicalJson, stringifyJson } from "@glomers/common";
-import { type History, type Op, type Pair, pairs } from "../history.ts";
+import {
+  CLIENT_NAME,
+  type ClientOf,
+  type History,
+  type Op,
+  type Pair,
+  pairs,
+} from "../history.ts";
 import { observationsOf } from "../observations/observation.ts";
 import { isFlatCas, valueAtKey } from "../util/keyed.ts";
 import { tableOf } from "../util/operation_table.ts";
@@ -82,7 +89,7 @@ function callOf({ invoke, complete }: Pair, isKeyed: boolean): Call {
   const value = (op: Op) => valueOf(op, invoke, isKeyed);
   const { f, process } = invoke;
   const observation = observationsOf(invoke).at(0);
-  const call: Call = {
+  let call: Call = {
     f,
     input: value(invoke),
     output: complete?.type === "ok" ? value(complete) ?? null : undefined,
@@ -92,6 +99,8 @@ function callOf({ invoke, complete }: Pair, isKeyed: boolean): Call {
     error: complete?.error,
     process,
   };
+  const { [CLIENT_NAME]: processName }: ClientOf = invoke;
+  if (processName !== undefined) call = { ...call, processName };
   return observation === undefined ? call : { ...call, observation };
 }
 

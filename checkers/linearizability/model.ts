@@ -24,6 +24,8 @@ export interface Call {
   readonly error?: unknown;
   /** The client that invoked the operation. */
   readonly process: number | string;
+  /** The name of that process, if the file gives it one instead of a number. */
+  readonly processName?: string;
   /**
    * The state in which a write found its key.
    *

@@ -161,7 +161,10 @@ export function decide<State, Operation>(
     const shortcut = shortcuts[i];
     const verdict = known[i];
     if (verdict === undefined || linearized[i].linearizable !== "unknown") {
-      return decisionOf(models[i], part, linearized[i], shortcut);
+      const decision = decisionOf(models[i], part, linearized[i], shortcut);
+      return verdict?.linearizable === false
+        ? { ...decision, refutation: verdict }
+        : decision;
     }
     return refutedDecision(models[i], part, linearized[i], verdict, shortcut);
   });

@@ -4,6 +4,7 @@
  *
  * @module
  */
+// cspell:ignore checkread
 import {
   asFlags,
   type Database,
@@ -40,7 +41,7 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
   // Oracle, "Statement-Level Rollback".
   [/\bORA-(00001|00060|08177)/, STATEMENT],
   // MySQL, "InnoDB Error Handling".
-  [/^1062\b/, STATEMENT],
+  [/^1062\b|ER_DUP_ENTRY|Duplicate entry/, STATEMENT],
   [/lock.wait.timeout/i, USUALLY_STATEMENT],
   [/^1213\b|Deadlock found|ER_LOCK_DEADLOCK/i, TRANSACTION],
   // MariaDB with innodb_snapshot_isolation treats this error as a deadlock.
@@ -65,7 +66,7 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
     isErratic: true,
   }],
   [/SQLITE_LOCKED/i, STATEMENT],
-  [/SQLITE_CONSTRAINT/i, USUALLY_STATEMENT],
+  [/SQLITE_CONSTRAINT|UNIQUE constraint failed/i, USUALLY_STATEMENT],
   // Violated constraints and unavailable locks, in any database.
   [/^(23\d{3}|55P03)\b/, { type: "fail" }],
 ];

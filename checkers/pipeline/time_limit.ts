@@ -27,7 +27,7 @@ export function withTimeLimit(
   let isReached = false;
   const result = withDeadline(
     () => isReached = elapsed() >= (seconds || Infinity),
-    () => untilDeadline(check, () => ({ valid: "unknown" })),
+    () => untilDeadline<CheckResult>(check, () => ({ valid: "unknown" })),
   );
   if (!isReached) return result;
   const headline = `The check reached its time limit of ${seconds} s`;

@@ -42,6 +42,8 @@ export function ambiguousResult(
     "ambiguous-input",
     needsDatabase(ambiguities, mapping)
       ? `The verdict depends on the database: add ${DATABASE_FLAG}`
+      : ambiguities.some(({ entry, advice = entry }) => advice !== entry)
+      ? "The verdict depends on what an error undid"
       : `The history is invalid unless it is read with ${flags}`,
     [
       ...needsDatabase(ambiguities, mapping)

@@ -186,12 +186,12 @@ export function semaphore(
  * @throws {TypeError} if the function is neither `acquire` nor `release`
  */
 function mutexOperation(call: Call): MutexOperation | undefined {
-  const { f, input, output, type, process } = call;
+  const { f, input, output, type, process, processName } = call;
   if (f !== "acquire" && f !== "release") {
     throw new TypeError(`a mutex supports acquire and release, but not ${f}`);
   }
   if (type === "fail") return undefined;
-  const { client = process } = fields(input);
+  const { client = processName ?? process } = fields(input);
   const fence = fenceIn(output);
   return {
     f,

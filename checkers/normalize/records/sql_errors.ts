@@ -55,7 +55,11 @@ export class Commits {
     if (!varies && isSurvived(error, rows)) return "ok";
     const assumed = isAbort(error) && !isContinued(error, rows) ? "fail" : "ok";
     if (varies && isContinued(error, rows)) this.mayHaveRemainder = true;
-    this.#doubts.getOrInsert(code, { error, assumed });
+    // Among the errors without a code, a timeout leaves the most open.
+    const known = this.#doubts.getOrInsert(code, { error, assumed });
+    if (mayHaveRun(error) && !mayHaveRun(known.error)) {
+      this.#doubts.set(code, { error, assumed });
+    }
     return assumed;
   }
 
@@ -79,12 +83,19 @@ export class Commits {
         !isOpen && !isAbort(error);
       const reading = assumed === "ok"
         ? "its statement. It may instead have rolled back the transaction" +
-          (error.outcome === "fail"
-            ? "."
-            : ", or the statement may have taken effect.")
+          (mayHaveRun(error)
+            ? ", or the statement may have taken effect."
+            : ".")
         : "its transaction, despite the COMMIT. It may instead have undone only the statement.";
+      const isUnknown = code === ANY_WORD && error.outcome !== "fail" &&
+        !isOpen;
+      const caveat = isUnknown
+        ? `An error is not recognized. If its statement may have taken effect, use ${
+          asFlags(entry("info"))
+        }. `
+        : "";
       const text =
-        `The error on line ${error.responseLine} is read as undoing ${reading}`;
+        `${caveat}The error on line ${error.responseLine} is read as undoing ${reading}`;
       log.ambiguous(
         text,
         entry(isAlternative ? other : "info"),

@@ -142,6 +142,7 @@ function statedOutcome(
   // The word `error` stands for every error, so it has the lowest precedence.
   return [
     ...words.filter((word) => fold(word) !== "error"),
+    ...words.flatMap((word) => CODE_IN_MESSAGE.exec(word)?.[1] ?? []),
     response?.sqlError?.code ?? ANY_WORD,
     "error",
   ].map((word) =>
@@ -149,6 +150,8 @@ function statedOutcome(
   ).find(Boolean);
 }
 
+/** The code in a driver's message, such as `(1205, ...)` or `... (SQLSTATE 23505)`. */
+const CODE_IN_MESSAGE = /(?:^\(?|\b(?:error|sqlstate)\W{1,2})(\d\w{3,4})\b/i;
 const CODE_FIELD = /^(sqlstate|sqlcode|pgcode|errno|errornumber)$/;
 const FAILURE_REPLY =
   /^(error|fail|abort|rolled.?back|deadlock|serialization|timeout|unknown|40001|40P01)/i;

@@ -1,6 +1,11 @@
 /** Tests the order of the reads and writes in the timeline of a cycle. */
 import assert from "node:assert/strict";
-import { chunksOf, transactionHistory } from "@glomers/test-support/histories";
+import {
+  chunksOf,
+  history,
+  op,
+  transactionHistory,
+} from "@glomers/test-support/histories";
 import { check, readHistory } from "../../mod.ts";
 import { plain } from "../../findings/sentence.ts";
 
@@ -59,4 +64,26 @@ Deno.test("timelines: a named client keeps its name", async () => {
     assert.match(text, /client bob/i);
     assert.doesNotMatch(text, /client \d/i);
   }
+});
+
+Deno.test("timelines: a long set or drain still shows the element in question", () => {
+  const elements = Array.from({ length: 80 }, (_, i) => 100 + i);
+  const findingOf = (model: string, add: string, read: string) =>
+    check(
+      history(
+        ...elements.filter((element) => element !== 143).flatMap((element) =>
+          op(0, add, element, element)
+        ),
+        ...op(1, read, null, elements),
+      ),
+      model,
+    ).findings![0];
+  assert.match(
+    plain(findingOf("linearizable-set", "add", "read").headline),
+    /143/,
+  );
+  assert.match(
+    plain(findingOf("total-queue", "enqueue", "drain").steps.at(-1)!.text),
+    /143/,
+  );
 });

@@ -121,6 +121,17 @@ testScripts("rw-register", "client,txn,op,key,value,error", [
     "a,1,INSERT,x,1 a,,INSERT,x,2,23505 a,,INSERT,x,3",
     false,
   ],
+  [
+    "an entry finds its code in a message",
+    `${failing("(1205)lock_wait_timeout")} ${SEEN}`,
+    false,
+    "transaction.1205=fail",
+  ],
+  [
+    "a duplicate key is recognized by its name",
+    `${failing("ER_DUP_ENTRY")} ${UNSEEN}`,
+    false,
+  ],
   ["MariaDB's 1020 undoes its transaction", `${failing(1020)} ${SEEN}`, false],
   [
     "SQLITE_BUSY may undo its transaction",

@@ -24,9 +24,8 @@ const BASE_STEPS = 50_000;
 const STEPS_PER_MOMENT = 100;
 /** The steps of the last round. The local search takes a few million in a second. */
 const MAX_STEPS = 60_000_000;
-/** The solver's share of a long round, which is small because its steps are slow. */
-const solverSteps = (steps: number): number =>
-  Math.min(steps, 500 * Math.sqrt(steps));
+/** The solver's steps in a round. They grow slowly, because it tends to succeed early or not at all. */
+const solverSteps = (steps: number): number => 400_000 + steps / 20;
 /** The number of lookups that the solver first tries to refute. */
 const FIRST_SUSPECTS = 8;
 
@@ -64,10 +63,10 @@ export function decideRows(
     const share = Math.max(quick, solverSteps(steps));
     let decision = local.run(steps)
       ? new RowSearch({ ...problem, hint: local.order() }).run(share)
-      : refuteSuspects(problem, local.suspects(), share / 2);
+      : refuteSuspects(problem, local.suspects(), Math.min(steps, share) / 2);
     // Real time leaves so few choices that the solver does best on its own.
     if (decision.valid === "unknown") {
-      decision = search.run(problem.timing ? steps : share);
+      decision = search.run(problem.timing ? Math.max(steps, share) : share);
     }
     if (decision.valid !== "unknown") return decision;
     if (2 * steps > MAX_STEPS || isOutOfTime()) break;

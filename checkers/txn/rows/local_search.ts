@@ -9,6 +9,7 @@
  *
  * @module
  */
+// cspell:ignore Mazure Saïs Grégoire
 import { countLeading } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { isExhausted } from "../solver/limits.ts";

@@ -5,6 +5,7 @@
  *
  * @module
  */
+// cspell:ignore Marchetti Spaccamela Nanni Rohnert
 
 /** The requirement that one moment precede another. */
 export interface Precedence {

@@ -10,6 +10,7 @@
  *
  * @module
  */
+// cspell:ignore DPLL Nieuwenhuis Oliveras Tinelli
 import { isExhausted } from "./limits.ts";
 
 const NONE = -1;

@@ -65,5 +65,4 @@ export {
   tableLog,
   type TableStatement,
   type TableTransaction,
-  type TableWorkload,
 } from "../histories/tables.ts";

@@ -136,7 +136,10 @@ function generateTableLog(name: string): Log {
     description:
       `SQL table at ${level}, ${log.length} transactions, checked against ${model}`,
     flags: [
-      ...["--model", "rw-register", "--consistency-models", model],
+      "--model",
+      "rw-register",
+      "--consistency-models",
+      model,
       ...TABLE_ENTRIES.flatMap((entry) => ["--map", entry]),
       ...startsEmpty ? ["--initial", "null"] : [],
     ],
