@@ -89,7 +89,8 @@ export type ClientOf = Pick<Op, "process" | "node"> & {
 };
 
 /** Names the client of an operation: `client 3 (n0)` or `client alice`. */
-export function who({ process, node, [CLIENT_NAME]: name }: ClientOf): string {
+export function who(op: Pick<Op, "process" | "node">): string {
+  const { process, node, [CLIENT_NAME]: name }: ClientOf = op;
   return process === NEMESIS
     ? "the nemesis"
     : `client ${name ?? process}${node === undefined ? "" : ` (${node})`}`;

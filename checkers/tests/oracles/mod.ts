@@ -9,3 +9,9 @@ export { compare } from "./txn_comparison.ts";
 export { type Isolation, runDatabase } from "./txn_database.ts";
 export { type OracleModel, oracleModels } from "./txn_oracle.ts";
 export { tableCase } from "./table_orders.ts";
+export {
+  runTable,
+  TABLE_ENTRIES,
+  TABLE_LEVELS,
+  tableLog,
+} from "./table_database.ts";

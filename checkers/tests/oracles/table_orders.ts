@@ -10,7 +10,7 @@ import {
   TABLE_LEVELS,
   type TableStatement,
   type TableTransaction,
-} from "@glomers/test-support/histories";
+} from "./table_database.ts";
 
 interface Row {
   readonly exists: boolean;

@@ -3,13 +3,12 @@ import assert from "node:assert/strict";
 import { TRIES_ALL } from "@glomers/test-support";
 import { assertVerified } from "@glomers/test-support/evidence";
 import {
-  chunksOf,
   runTable,
   TABLE_ENTRIES,
   TABLE_LEVELS,
   tableLog,
   type TableTransaction,
-} from "@glomers/test-support/histories";
+} from "../oracles/table_database.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
@@ -18,6 +17,7 @@ import { anomalyTypes, type CheckResult } from "../../result.ts";
 import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
 import { withDeadline } from "../../util/deadline.ts";
+import { chunksOf } from "@glomers/test-support/histories";
 
 /** Checks a log of statements, and verifies the findings. */
 async function checkLog(

@@ -58,11 +58,3 @@ export {
   recordsOfCalls,
   withIrrelevantColumns,
 } from "../histories/recordings/call_shapes.ts";
-export {
-  runTable,
-  TABLE_ENTRIES,
-  TABLE_LEVELS,
-  tableLog,
-  type TableStatement,
-  type TableTransaction,
-} from "../histories/tables.ts";

@@ -12,15 +12,17 @@ import {
   RECORD_FORMATS,
   type RecordFormat,
   recordsOf,
-  runTable,
-  TABLE_ENTRIES,
-  TABLE_LEVELS,
-  tableLog,
   WORKLOADS,
 } from "@glomers/test-support/histories";
 import { COLUMN_NAMES, extraColumns } from "./columns.ts";
 import { statementsOf } from "./statements.ts";
-import { tableCase } from "@glomers/checkers/oracles";
+import {
+  runTable,
+  TABLE_ENTRIES,
+  TABLE_LEVELS,
+  tableCase,
+  tableLog,
+} from "@glomers/checkers/oracles";
 
 export interface Log {
   readonly name: string;

@@ -37,5 +37,5 @@ Deno.test("check: a finding can be traced to a named client", async () => {
     "bob,read,2,2,3,ok",
   );
   const { out } = await folder.check("log.csv", "--no-report");
-  assert.match(out, /^Client 1 read 2\b.*\bbob is 1\b/ms);
+  assert.match(out, /^Client bob read 2\b.*\bbob is 1\b/ms);
 });

@@ -18,12 +18,19 @@ const read = (value: unknown): Event[] =>
 
 Deno.test("check: the time limit makes an unfinished search unknown, and 0 lifts it", async () => {
   using folder = new CheckFolder();
-  folder.write("h.jsonl", ...lines(write(1), read(1), write(null), read(null)));
-  const args = ["h.jsonl", "--no-report"];
+  const log = Deno.readTextFileSync("checkers/tests/txn/postgres_log.csv");
+  folder.write("log.csv", log.trimEnd());
+  const args = [
+    "log.csv",
+    "--map=transaction=txn_id",
+    "--database=postgres",
+    "--consistency-models=serializable",
+    "--no-report",
+  ];
   const limited = await folder.check(...args, ...EXPIRED);
   assert.equal(limited.code, 2);
   assertMentions(limited.out, "--time-limit");
-  assert.equal((await folder.check(...args, "--time-limit", "0")).code, 0);
+  assert.equal((await folder.check(...args, "--time-limit", "0")).code, 1);
 });
 
 Deno.test("check: an anomaly that needs no search is reported after the time limit", async () => {
@@ -35,6 +42,7 @@ Deno.test("check: an anomaly that needs no search is reported after the time lim
   const { code, out } = await folder.check(
     "h.jsonl",
     "--no-report",
+    "--all-levels",
     ...EXPIRED,
   );
   assert.equal(code, 1);
