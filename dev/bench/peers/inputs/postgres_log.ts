@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import { linesOf } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 
 export interface PostgresWorkload {
@@ -51,7 +51,7 @@ export async function recordPostgres(
     const psql = spawn("psql", ["-XAtq", url], {
       stdio: ["pipe", "pipe", "ignore"],
     });
-    const output = createInterface(psql.stdout)[Symbol.asyncIterator]();
+    const output = linesOf(psql.stdout);
     const readLine = async (): Promise<string> =>
       (await output.next()).value ?? assert.fail("psql exited early");
 
