@@ -143,15 +143,14 @@ const examples: Readonly<Record<string, Example>> = {
     ],
     operations: [4],
   },
-  "only the last operation is reported if the conflict search reaches its limit":
-    {
-      model: "linearizable-set",
-      events: [
-        repeat(12, (i) => op(0, "add", i)),
-        read(Array.from({ length: 11 }, (_, i) => i + 1)),
-      ],
-      operations: [25],
-    },
+  "the monitor names the element if the conflict search reaches its limit": {
+    model: "linearizable-set",
+    events: [
+      repeat(12, (i) => op(0, "add", i)),
+      read(Array.from({ length: 11 }, (_, i) => i + 1)),
+    ],
+    operations: [0, 24],
+  },
   "an element is popped twice": {
     model: "stack",
     events: [op(0, "push", 1), op(1, "pop", null, 1), op(2, "pop", null, 1)],
