@@ -1,10 +1,13 @@
-/** Tests the summary and the exit code of `.ci/run`. */
+/** Tests the summary, the exit code and the installations of `.ci/run`. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { needs } from "@glomers/test-support/system";
+import { folderWith, needs } from "@glomers/test-support/system";
 
 const STEPS = fileURLToPath(new URL("../../.ci/steps.sh", import.meta.url));
+const INSTALL_CONDA = fileURLToPath(
+  new URL("../../.ci/install_conda", import.meta.url),
+);
 
 /** Runs each shell command as a step, and returns only the closing summary. */
 function summarize(
@@ -83,4 +86,26 @@ Deno.test("CI: the script and GitHub's workflow both run every job", () => {
   const jobs = script.match(/(?<=^job_)\w+/gm) ?? assert.fail("no jobs");
   assert.deepEqual(/^all_jobs=\((.*)\)/m.exec(script)?.[1].split(" "), jobs);
   assert.deepEqual(/ job: \[(.*)\]/.exec(workflow)?.[1].split(", "), jobs);
+});
+
+Deno.test("CI: a failed installation prints its error and is tried again", () => {
+  for (const [failures, code] of [[0, 0], [2, 0], [3, 1]]) {
+    using folder = folderWith({
+      sleep: "#!/bin/sh",
+      micromamba: `#!/bin/sh
+        echo >>"$0.attempts"
+        [ "$(wc -l <"$0.attempts")" -le ${failures} ] || exit 0
+        case $* in *--quiet*) ;; *) echo "HTTP 503" >&2 ;; esac
+        exit 1`,
+    });
+    const { status, stderr } = spawnSync(INSTALL_CONDA, [
+      `${folder.path}/conda`,
+      "ruff",
+    ], {
+      encoding: "utf8",
+      env: { PATH: `${folder.path}:${Deno.env.get("PATH")}` },
+    });
+    assert.equal(status, code, stderr);
+    assert.equal(stderr.match(/HTTP 503/g)?.length ?? 0, failures);
+  }
 });
