@@ -4,7 +4,7 @@
  *
  * @module
  */
-// cspell:ignore checkread
+// cspell:ignore checkread primarykey
 import {
   asFlags,
   type Database,
@@ -70,6 +70,17 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
   // Violated constraints and unavailable locks, in any database.
   [/^(23\d{3}|55P03)\b/, { type: "fail" }],
 ];
+
+/** The codes, the names and the messages of a duplicate key. */
+const DUPLICATE_KEY: readonly RegExp[] = [
+  /^(23505|1062|2601|2627)\b|\bORA-00001/,
+  /ER_DUP_ENTRY|SQLITE_CONSTRAINT_(PRIMARYKEY|UNIQUE)|unique_?violation/i,
+  /duplicate (entry|key value)|UNIQUE constraint failed/i,
+];
+
+export function isDuplicateKey(error: unknown): boolean {
+  return DUPLICATE_KEY.some((pattern) => pattern.test(`${error}`));
+}
 
 /** Narrows the meaning of an error to that in a database with default settings. */
 export function meaningIn(

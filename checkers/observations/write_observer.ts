@@ -6,7 +6,10 @@
  */
 import { fold } from "../formats/field_names.ts";
 import { show } from "../formats/format.ts";
-import { statedMeaning } from "../normalize/database_meanings.ts";
+import {
+  isDuplicateKey,
+  statedMeaning,
+} from "../normalize/database_meanings.ts";
 import { type Meaning } from "../normalize/mapping.ts";
 import { type RuleContext } from "../normalize/operation.ts";
 import {
@@ -21,11 +24,10 @@ import {
   type ReportedField,
   requiresAbsence,
 } from "./reports.ts";
+import { signalsOf } from "../normalize/records/parts.ts";
 
 /** The writes that change only a key that exists. */
 const NEEDS_KEY = /^(update|d|del|delete|remove)$/;
-
-const DUPLICATE_KEY = /^(23505|1062|2601|2627|ORA-00001)$/;
 
 /** Derives the observations of the writes in one history. */
 export class WriteObserver {
@@ -41,7 +43,10 @@ export class WriteObserver {
     private readonly context: RuleContext,
   ) {
     for (const { f, response } of context.recording.statements ?? []) {
-      if (DUPLICATE_KEY.test(response?.sqlError?.code ?? "")) {
+      if (
+        response &&
+        signalsOf(response).some(({ value }) => isDuplicateKey(value))
+      ) {
         this.#rejectsDuplicates.add(f);
       }
     }

@@ -1,5 +1,5 @@
 /** Tests of the meanings on which databases differ, and of those that are certain. */
-// cspell:ignore setnx getset
+// cspell:ignore setnx getset primarykey
 import assert from "node:assert/strict";
 import { chunksOf, verdictOn } from "@glomers/test-support/histories";
 import { check, readHistory } from "../../mod.ts";
@@ -116,10 +116,23 @@ const [POSTGRES, MYSQL, SQLITE] = ["postgres", "mysql", "sqlite"].map((name) =>
 const SECOND_ERROR = "c,2,BEGIN c,2,INSERT,z,3,55P03";
 
 testScripts("rw-register", "client,txn,op,key,value,error", [
-  [
-    "an INSERT that can fail on a duplicate key does not overwrite",
-    "a,1,INSERT,x,1 a,,INSERT,x,2,23505 a,,INSERT,x,3",
+  ...["23505", "ER_DUP_ENTRY", "SQLITE_CONSTRAINT_PRIMARYKEY"].map((
+    error,
+  ): Case => [
+    `an INSERT that can fail with ${error} does not overwrite`,
+    `a,1,INSERT,x,1 a,,INSERT,x,2,${error} a,,INSERT,x,3`,
     false,
+  ]),
+  [
+    "a mapped error can show that an INSERT does not overwrite",
+    "a,1,INSERT,x,1 a,,INSERT,x,2,UniqueViolation a,,INSERT,x,3",
+    false,
+    "error.UniqueViolation=fail",
+  ],
+  [
+    "an INSERT that violates another constraint may overwrite",
+    "a,1,INSERT,x,1 a,,INSERT,x,2,SQLITE_CONSTRAINT_CHECK a,,INSERT,x,3",
+    /insert.exists=ok/,
   ],
   [
     "an entry finds its code in a message",
