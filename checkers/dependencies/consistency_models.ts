@@ -360,6 +360,11 @@ export function weakerThan(models: readonly string[]): ReadonlySet<string> {
   return closure(allWeakerModels, models.map(canonical));
 }
 
+/** Checks whether a model is at least as strong as another. */
+export function implies(model: string, other: string): boolean {
+  return weakerThan([model]).has(canonical(other));
+}
+
 /** Returns the anomalies together with every anomaly that they imply. */
 export function impliedBy(anomalies: Iterable<string>): ReadonlySet<string> {
   return closure(impliedAnomalies, anomalies);

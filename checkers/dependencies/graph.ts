@@ -39,6 +39,7 @@ export class IntList {
   }
 }
 
+/** The number of edges that are added between two looks at the deadline. */
 const EDGES_PER_LOOK = 2 ** 16;
 
 /** Edges in insertion order, each with a bit mask of labels. */

@@ -139,12 +139,12 @@ export function buildHistory(
   for (const [position, accesses] of timed) {
     history[position] = { ...history[position], [TIMED_ACCESSES]: accesses };
   }
-  for (
-    const [position, event] of options.names.size > 0 ? history.entries() : []
-  ) {
-    const name = options.names.get(event.process);
-    if (name) {
-      history[position] = withFields(event, { [CLIENT_NAME]: name }) as Op;
+  if (options.names.size > 0) {
+    for (const [position, event] of history.entries()) {
+      const name = options.names.get(event.process);
+      if (name) {
+        history[position] = withFields(event, { [CLIENT_NAME]: name }) as Op;
+      }
     }
   }
   attachTable(history, { ...table.columns(), isKeyed, hasRealTime });

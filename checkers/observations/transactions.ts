@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
+import { implies } from "../dependencies/consistency_models.ts";
 import { type History } from "../history.ts";
 import {
   checkRwRegisterFromInitial,
@@ -40,15 +40,15 @@ const WEAK_NOTE = "This level allows a write to miss other writes, so what " +
 const all = (): boolean => true;
 
 function passesOf(model: string): readonly Pass[] {
-  const weaker = weakerThan([model]);
-  const implies = (level: string): boolean => weaker.has(canonical(level));
-  if (implies("serializable")) return [[model, all]];
-  if (implies("snapshot-isolation") || implies("repeatable-read")) {
+  if (implies(model, "serializable")) return [[model, all]];
+  if (
+    implies(model, "snapshot-isolation") || implies(model, "repeatable-read")
+  ) {
     // A refused write conflicts with nothing, so it can see past its snapshot.
     return [[model, ({ isRefused }) => !isRefused], ["read-committed", all]];
   }
-  if (implies("read-committed")) return [["read-committed", all]];
-  return implies("read-uncommitted") ? [["read-uncommitted", all]] : [];
+  if (implies(model, "read-committed")) return [["read-committed", all]];
+  return implies(model, "read-uncommitted") ? [["read-uncommitted", all]] : [];
 }
 
 /** Checks the reads and writes first, because their findings are more specific. */
@@ -121,7 +121,7 @@ function refine(
     };
   }
   const isStronger = proven !== undefined &&
-    weakerThan([proven]).has(canonical(model));
+    implies(proven, model);
   return {
     ...analysis,
     proven: analysis.proven && (isStronger ? proven : model),

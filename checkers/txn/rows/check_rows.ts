@@ -10,8 +10,8 @@
  */
 import {
   canonical,
+  implies,
   prohibitedAnomalies,
-  weakerThan,
 } from "../../dependencies/consistency_models.ts";
 import { EdgeList } from "../../dependencies/graph.ts";
 import { Status } from "../../findings/anomalies.ts";
@@ -28,7 +28,6 @@ import { type Transactions } from "../transactions.ts";
 import { timingOf } from "../witness/timing.ts";
 import { decideRows, minimize } from "./decide.ts";
 import {
-  Moments,
   type Refutation,
   type RowDecision,
   type RowProblem,
@@ -41,7 +40,7 @@ import {
   refutedResult,
 } from "./results.ts";
 import { type Lookup, type Table } from "./table.ts";
-import { type SolverLevel } from "../solver/problem.ts";
+import { Moments, type SolverLevel } from "../solver/problem.ts";
 
 /** A level that the lookups must satisfy. */
 interface Pass {
@@ -53,9 +52,6 @@ interface Pass {
 
 /** The models that the order of commits can prove, beginning with the stronger. */
 const TIMED_MODELS = ["strict-serializable", "strong-snapshot-isolation"];
-
-export const implies = (model: string, other: string): boolean =>
-  weakerThan([model]).has(canonical(other));
 
 const loosen: Pass["adapt"] = (lookup) =>
   lookup.seesOwnWrite ? undefined : { ...lookup, isLoose: true };

@@ -38,8 +38,10 @@ export function decideRows(
   rounds = Infinity,
 ): RowDecision {
   const quick = quickSteps(original);
+  let search: RowSearch | undefined;
   if (original.hasTimes || rounds === 0) {
-    const first = new RowSearch(original).run(quick);
+    search = new RowSearch(original);
+    const first = search.run(quick);
     if (first.valid !== "unknown" || rounds === 0) return first;
   }
 
@@ -53,9 +55,11 @@ export function decideRows(
   }
   const hint = relaxed ?? original.hint;
   const problem = { ...original, hint };
-  const search = new RowSearch(problem);
-  const second = search.run(quick);
-  if (second.valid !== "unknown") return second;
+  if (search === undefined || hint !== original.hint) {
+    search = new RowSearch(problem);
+    const second = search.run(quick);
+    if (second.valid !== "unknown") return second;
+  }
 
   for (let round = 0, steps = quick; round < rounds; round++, steps *= 2) {
     // A local search can trap itself, so each round has a new one.

@@ -13,8 +13,9 @@
 import { countLeading } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { isExhausted } from "../solver/limits.ts";
-import { Moments, type RowProblem } from "./problem.ts";
+import { knownEdges, type RowProblem } from "./problem.ts";
 import { type Lookup } from "./table.ts";
+import { Moments } from "../solver/problem.ts";
 
 /** The state of an attribute before any write, and the absence of a state. */
 const START = -2;
@@ -87,7 +88,7 @@ export class LocalSearch {
     this.#accesses = Array.from(hint, () => []);
     this.#earlier = Array.from(hint, () => []);
     this.#later = Array.from(hint, () => []);
-    for (const { from, to } of moments.edgesOf(problem)) {
+    for (const { from, to } of knownEdges(problem)) {
       this.#later[from].push(to);
       this.#earlier[to].push(from);
     }

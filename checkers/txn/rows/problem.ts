@@ -5,7 +5,7 @@
  * @module
  */
 import { type EdgeList } from "../../dependencies/graph.ts";
-import { type SolverLevel } from "../solver/problem.ts";
+import { Moments, type SolverLevel } from "../solver/problem.ts";
 import { type Timing } from "../witness/timing.ts";
 import { type Attribute, type Lookup } from "./table.ts";
 import { type Precedence } from "../solver/moment_order.ts";
@@ -27,48 +27,23 @@ export interface RowProblem {
   readonly hasTimes: boolean;
 }
 
-/** Numbers the moments at which transactions read and write. */
-export class Moments {
-  /** The number of moments that each transaction has. */
-  readonly #width: number;
+/** Returns the moment that the source of a lookup must precede. */
+export function momentOf({ txn, isLoose }: Lookup, moments: Moments): number {
+  return isLoose ? moments.commit(txn) : moments.begin(txn);
+}
 
-  constructor(level: SolverLevel) {
-    this.#width = level === "snapshot-isolation" ? 2 : 1;
+/** Returns the edges that hold whatever the lookups found. */
+export function knownEdges({ level, hint, known }: RowProblem): Precedence[] {
+  const moments = new Moments(level);
+  const edges: Precedence[] = [];
+  for (const from of hint) {
+    const to = moments.commit(moments.txnOf(from));
+    if (from !== to) edges.push({ from, to });
   }
-
-  begin(txn: number): number {
-    return this.#width * txn;
-  }
-
-  commit(txn: number): number {
-    return this.#width * (txn + 1) - 1;
-  }
-
-  of(txn: number): number[] {
-    return this.#width === 1 ? [txn] : [this.begin(txn), this.commit(txn)];
-  }
-
-  /** Returns the moment that the source of a lookup must precede. */
-  ofLookup({ txn, isLoose }: Lookup): number {
-    return isLoose ? this.commit(txn) : this.begin(txn);
-  }
-
-  txnOf(moment: number): number {
-    return moment >> (this.#width - 1);
-  }
-
-  /** Returns the edges that hold whatever the lookups found. */
-  edgesOf({ hint, known }: RowProblem): Precedence[] {
-    const edges: Precedence[] = [];
-    for (const from of hint) {
-      const to = this.commit(this.txnOf(from));
-      if (from !== to) edges.push({ from, to });
-    }
-    known.forEach((a, b) =>
-      edges.push({ from: this.commit(a), to: this.begin(b) })
-    );
-    return edges;
-  }
+  known.forEach((a, b) =>
+    edges.push({ from: moments.commit(a), to: moments.begin(b) })
+  );
+  return edges;
 }
 
 /** Lookups that no order explains together. */

@@ -5,8 +5,9 @@
  */
 import { INITIAL } from "../register/registers.ts";
 import { decide } from "../solver/decide.ts";
-import { Moments, type Refutation, type RowProblem } from "./problem.ts";
+import { type Refutation, type RowProblem } from "./problem.ts";
 import { type Lookup } from "./table.ts";
+import { Moments } from "../solver/problem.ts";
 
 const countSources = ({ attribute, state, isInitial }: Lookup): number =>
   (attribute.writers.get(state)?.length ?? 0) + Number(isInitial !== false);

@@ -4,8 +4,9 @@
  *
  * @module
  */
-import { Moments, type RowProblem } from "./problem.ts";
+import { momentOf, type RowProblem } from "./problem.ts";
 import { type Attribute, type Lookup } from "./table.ts";
+import { Moments } from "../solver/problem.ts";
 
 export type Obstacle =
   /** A lookup, with the transaction whose write it would have found instead. */
@@ -33,7 +34,7 @@ export class Replay {
     this.#writers = attributes.map(() => []);
     this.#isCommitted = new Uint8Array(hint.length);
     for (const lookup of lookups) {
-      this.#lookups[this.#moments.ofLookup(lookup)].push(lookup);
+      this.#lookups[momentOf(lookup, this.#moments)].push(lookup);
     }
     for (const attribute of attributes) {
       for (const txn of attribute.states.keys()) {

@@ -16,7 +16,8 @@ import { isExhausted } from "../solver/limits.ts";
 import { MomentOrder, type Precedence } from "../solver/moment_order.ts";
 import { Sat, type Theory } from "../solver/sat.ts";
 import {
-  Moments,
+  knownEdges,
+  momentOf,
   type Refutation,
   type RowDecision,
   type RowProblem,
@@ -24,6 +25,7 @@ import {
 } from "./problem.ts";
 import { Replay } from "./replay.ts";
 import { type Lookup } from "./table.ts";
+import { Moments } from "../solver/problem.ts";
 
 /** The number of repairs of one lookup after which all of its clauses are added. */
 const REPAIRS_BEFORE_ENCODING = 5;
@@ -110,14 +112,14 @@ export class RowSearch implements Theory {
 
   #certainEdges(): Edge[] {
     const moments = this.#moments;
-    const edges: Edge[] = moments.edgesOf(this.problem);
+    const edges: Edge[] = knownEdges(this.problem);
     for (const lookup of this.problem.lookups) {
       const { txn, attribute, state, isInitial } = lookup;
       const sources = attribute.writers.get(state) ?? [];
       if (isInitial || sources.length !== 1 || sources[0] === txn) continue;
       edges.push({
         from: moments.commit(sources[0]),
-        to: moments.ofLookup(lookup),
+        to: momentOf(lookup, moments),
         lookup,
       });
     }
@@ -224,7 +226,7 @@ export class RowSearch implements Theory {
     if (source !== INITIAL) {
       return this.#precedes(
         this.#moments.commit(source),
-        this.#moments.ofLookup(lookup),
+        momentOf(lookup, this.#moments),
       );
     }
     if (typeof isInitial === "boolean") return undefined;

@@ -16,9 +16,10 @@ import {
   withZerosNote,
 } from "../register/versions.ts";
 import { type Transactions } from "../transactions.ts";
-import { implies, isSolvable, RowCheck } from "./check_rows.ts";
+import { isSolvable, RowCheck } from "./check_rows.ts";
 import { type Start, tableOf } from "./table.ts";
 import { type CheckResult } from "../../result.ts";
+import { implies } from "../../dependencies/consistency_models.ts";
 
 /** The models whose proof settles a weaker one that has no decision procedure. */
 const DECIDED_MODELS = [
@@ -66,22 +67,18 @@ export function withRows(
     const { counts } = ordinary;
     let reads = ordinary.result;
     if (hasDeletes(txns) && !isSolvable(model)) {
-      const onlyReads = rows.withoutObservations();
-      const checkReads = (level: string): CheckResult =>
-        isSolvable(level)
-          ? onlyReads.check(level)
-          : checkDeletes(txns, level, start.mayStartEmpty, (unique) =>
-            check(unique, level));
-      reads = mayProve && onlyReads.proveFromCommits(model)
-        ? { valid: true }
-        : checkReads(model);
-      const stronger = DECIDED_MODELS.find((level) =>
-        implies(level, model) && level !== model
+      reads = checkNullReads(
+        model,
+        rows.withoutObservations(),
+        mayProve,
+        (level) =>
+          checkDeletes(
+            txns,
+            level,
+            start.mayStartEmpty,
+            (unique) => check(unique, level),
+          ),
       );
-      if (
-        mayProve && reads.valid === "unknown" && stronger &&
-        checkReads(stronger).valid === true
-      ) reads = { valid: true };
       if (reads.valid === false) return { result: reads, counts };
     }
 
@@ -96,4 +93,30 @@ export function withRows(
       proven: isRelated ? model : undefined,
     };
   };
+}
+
+/**
+ * Checks the reads of null under a model that the solver does not decide.
+ *
+ * @param mayProve whether the proof of a stronger model settles this one
+ * @param trySources checks a model once for each choice of sources
+ */
+function checkNullReads(
+  model: string,
+  reads: RowCheck,
+  mayProve: boolean,
+  trySources: (model: string) => CheckResult,
+): CheckResult {
+  if (mayProve && reads.proveFromCommits(model)) return { valid: true };
+  const result = trySources(model);
+  if (!mayProve || result.valid !== "unknown") return result;
+
+  const stronger = DECIDED_MODELS.find((level) =>
+    implies(level, model) && level !== model
+  );
+  if (stronger === undefined) return result;
+  const { valid } = isSolvable(stronger)
+    ? reads.check(stronger)
+    : trySources(stronger);
+  return valid === true ? { valid } : result;
 }

@@ -58,12 +58,40 @@ export interface Problem {
   readonly hasTimes: boolean;
 }
 
+/** The numbering of the moments at an isolation level. */
+export class Moments {
+  readonly isSnapshot: boolean;
+
+  constructor(level: SolverLevel) {
+    this.isSnapshot = level === "snapshot-isolation";
+  }
+
+  /** Returns the moment at which a transaction reads. */
+  begin(t: number): number {
+    return this.isSnapshot ? 2 * t : t;
+  }
+
+  /** Returns the moment at which a transaction writes. */
+  commit(t: number): number {
+    return this.isSnapshot ? 2 * t + 1 : t;
+  }
+
+  /** Returns the transaction to which a moment belongs. */
+  txnOf(moment: number): number {
+    return this.isSnapshot ? moment >> 1 : moment;
+  }
+
+  /** Returns the moments of a transaction in order. */
+  of(t: number): number[] {
+    return this.isSnapshot ? [this.begin(t), this.commit(t)] : [t];
+  }
+}
+
 /** A problem with the indexes that the solver needs. */
-export class IndexedProblem {
+export class IndexedProblem extends Moments {
   readonly count: number;
   /** The number of moments to order. */
   readonly moments: number;
-  readonly isSnapshot: boolean;
   /**
    * The number of versions. Each written version is numbered by its index in
    * `writeKey`. The initial versions, one per key, take the numbers after
@@ -80,10 +108,10 @@ export class IndexedProblem {
   readonly before: Graph;
 
   constructor(readonly problem: Problem, readonly level: SolverLevel) {
+    super(level);
     const { count, keyCount, readStart, readKey, readFrom } = problem.registers;
     const { writeStart, writeKey } = problem.registers;
     this.count = count;
-    this.isSnapshot = level === "snapshot-isolation";
     this.moments = this.isSnapshot ? 2 * count : count;
     const writes = writeKey.length;
     this.versionCount = writes + keyCount;
@@ -114,21 +142,6 @@ export class IndexedProblem {
     const before = new EdgeList();
     problem.known.forEach((from, to, label) => before.push(to, from, label));
     this.before = Graph.of(count, before);
-  }
-
-  /** Returns the moment at which a transaction reads. */
-  begin(t: number): number {
-    return this.isSnapshot ? 2 * t : t;
-  }
-
-  /** Returns the moment at which a transaction writes. */
-  commit(t: number): number {
-    return this.isSnapshot ? 2 * t + 1 : t;
-  }
-
-  /** Returns the transaction to which a moment belongs. */
-  txnOf(moment: number): number {
-    return this.isSnapshot ? moment >> 1 : moment;
   }
 
   initialOf(key: number): number {
