@@ -9,7 +9,7 @@
  * @module
  */
 import { isObject } from "@glomers/maelstrom/basics";
-import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
+import { canonical, implies } from "../dependencies/consistency_models.ts";
 import { uncheckable, UncheckableError } from "../findings/anomalies.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
@@ -100,9 +100,7 @@ export function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
 function withoutImplied(models: readonly string[]): string[] {
   const names = new Map(models.map((model) => [canonical(model), model]));
   return [...names].filter(([name]) =>
-    ![...names.keys()].some((other) =>
-      other !== name && weakerThan([other]).has(name)
-    )
+    ![...names.keys()].some((other) => other !== name && implies(other, name))
   ).map(([, model]) => model);
 }
 

@@ -3,10 +3,7 @@
  *
  * @module
  */
-import {
-  canonical,
-  weakerThan,
-} from "../../dependencies/consistency_models.ts";
+import { canonical, implies } from "../../dependencies/consistency_models.ts";
 import { type History } from "../../history.ts";
 import { anomalyTypes, type CheckResult } from "../../result.ts";
 import { hasNoDependencies } from "../each_model.ts";
@@ -94,7 +91,7 @@ export function checkLevels<Options extends LevelOptions>(
     // The further checks must not change a row that the verdict describes.
     const isVerdict = isRequested &&
       (result.valid === true || hasNoDependencies(result) ||
-        requested.every((model) => weakerThan([level]).has(canonical(model))));
+        requested.every((model) => implies(level, model)));
     const status = isVerdict
       ? STATUS_OF_VERDICT[`${result.valid}`]
       : knowledge.statusOf(level);
@@ -136,7 +133,7 @@ function levelsWith(requested: readonly string[]): string[] {
   for (const model of requested) {
     const name = canonical(model);
     if (levels.map(canonical).includes(name)) continue;
-    const stronger = levels.findIndex((level) => weakerThan([level]).has(name));
+    const stronger = levels.findIndex((level) => implies(level, name));
     levels.splice(stronger, 0, model);
   }
   return levels;

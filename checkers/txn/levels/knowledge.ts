@@ -5,6 +5,7 @@
  */
 import {
   canonical,
+  implies,
   prohibitedAnomalies,
   weakerThan,
 } from "../../dependencies/consistency_models.ts";
@@ -135,7 +136,7 @@ export class LevelKnowledge {
         violates: (level) =>
           reliable.includes(type) &&
             readings.every((reading) => forbids(level, reading)) ||
-          reported.has(type) && weakerThan([level]).has(canonical(model)),
+          reported.has(type) && implies(level, model),
       });
     }
   }

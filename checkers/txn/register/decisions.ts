@@ -9,6 +9,7 @@ import { type Anomalies } from "../../findings/anomalies.ts";
 import {
   canonical,
   friendly,
+  implies,
   prohibitedAnomalies,
   weakerThan,
 } from "../../dependencies/consistency_models.ts";
@@ -98,14 +99,12 @@ export function decideModels(
     const orders = new Map<string, OrderDecision>();
     for (const model of unsettled(new Set(modelsOf(options).map(canonical)))) {
       if (!undecidable.has(model)) continue;
-      const stronger = strong.find((candidate) =>
-        weakerThan([candidate]).has(model)
-      );
+      const stronger = strong.find((candidate) => implies(candidate, model));
       const isSatisfied = stronger !== undefined &&
         orders.getOrInsertComputed(
           stronger,
           () => decideOrder(txns, registers, prohibitedAnomalies([stronger])),
-        ).satisfied.some((name) => weakerThan([name]).has(model));
+        ).satisfied.some((name) => implies(name, model));
       if (isSatisfied) satisfied.add(model);
       else undecided.push(friendly(model));
     }

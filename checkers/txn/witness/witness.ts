@@ -7,10 +7,7 @@
  *
  * @module
  */
-import {
-  canonical,
-  weakerThan,
-} from "../../dependencies/consistency_models.ts";
+import { implies } from "../../dependencies/consistency_models.ts";
 import { Status } from "../../findings/anomalies.ts";
 import { happenedOf } from "../list/snapshots.ts";
 import { type ListVersions } from "../list/versions.ts";
@@ -96,7 +93,7 @@ function prove(observations: Observations, model: string): string | undefined {
   if (!hasReadDependency(observations)) return undefined;
   for (const level of levels) {
     const sufficient = timeOrders.filter((time) =>
-      weakerThan([provenModels[level][time]]).has(canonical(model))
+      implies(provenModels[level][time], model)
     );
     if (sufficient.length === 0) continue;
     const time = witnessedOrder(observations, level, sufficient);
