@@ -8,7 +8,6 @@
 import { openTracer, simulate } from "@glomers/cluster/run";
 import {
   compiled,
-  isAvailable,
   type RuntimeName,
   RUNTIMES,
   tracedRun,
@@ -16,6 +15,7 @@ import {
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
+import { isAvailable } from "@glomers/test-support";
 
 /** Twenty seconds of requests, which ten seconds of recovery follow. */
 const FLAGS = "-w broadcast --node-count 5 --rate 10 --time-limit 20 " +

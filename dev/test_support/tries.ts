@@ -4,18 +4,11 @@
  *
  * @module
  */
+import { sized } from "@glomers/solutions/sizes";
 
-/** The permission to read `TRIES`, which a test may not have. */
-const access = Deno.permissions.querySync({ name: "env", variable: "TRIES" });
+export { sized };
 
-/**
- * Whether `TRIES=all` is set. It also enables slow tests that fail only
- * together with other tests, or when packages and formats change.
- */
-export const TRIES_ALL: boolean = access.state === "granted" &&
-  Deno.env.get("TRIES") === "all";
-
-const SHARE = TRIES_ALL ? 1 : 10;
+const SHARE = sized({ quick: 10, full: 1 });
 
 /** Returns the number of cases to try out of a given total. */
 export const tries = (all: number): number => Math.ceil(all / SHARE);

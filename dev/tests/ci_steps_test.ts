@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const STEPS = fileURLToPath(new URL("../../.ci/steps.sh", import.meta.url));
 const INSTALL_CONDA = fileURLToPath(

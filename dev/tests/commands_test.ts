@@ -12,7 +12,7 @@ import {
 } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { normalized } from "@glomers/test-support/system";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore simulat
@@ -169,28 +169,30 @@ Deno.test("commands: the value of --maelstrom is optional, and arguments after -
   assert.deepEqual([named.maelstrom, named.names], ["./m", ["1"]]);
 });
 
-Deno.test("commands: a usage error goes to stderr and exits with 2", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const messages: string[] = [];
-  for (
-    const [file, args] of [
-      ["dev/bench/main.ts", "nothing"],
-      ["glomers.ts", "--ful"],
-      ["glomers.ts", "beyond g-set --bin /no/node"],
-      ["glomers.ts", "1 --bin /usr"],
-      ["glomers.ts", "test -w echo --bin /no/node"],
-      ["glomers.ts", "test --shrink"],
-      ["glomers.ts", "clean --verbose"],
-      ["glomers.ts", "completions"],
-      ["glomers.ts", "completions csh"],
-      ["glomers.ts", "simulat"],
-      ["glomers.ts", "-w echo"],
-    ]
-  ) {
-    const { code, out, err } = await execute(file, args);
-    assert.deepEqual({ code, out }, { code: 2, out: "" }, args);
-    messages.push(`${file} ${args}\n${err}`);
-  }
-  assertSnapshot(import.meta.url, "cli_commands/errors", messages.join("\n"));
-});
+Deno.test(
+  "commands: a usage error goes to stderr and exits with 2",
+  needs("TRIES=all"),
+  async () => {
+    const messages: string[] = [];
+    for (
+      const [file, args] of [
+        ["dev/bench/main.ts", "nothing"],
+        ["glomers.ts", "--ful"],
+        ["glomers.ts", "beyond g-set --bin /no/node"],
+        ["glomers.ts", "1 --bin /usr"],
+        ["glomers.ts", "test -w echo --bin /no/node"],
+        ["glomers.ts", "test --shrink"],
+        ["glomers.ts", "clean --verbose"],
+        ["glomers.ts", "completions"],
+        ["glomers.ts", "completions csh"],
+        ["glomers.ts", "simulat"],
+        ["glomers.ts", "-w echo"],
+      ]
+    ) {
+      const { code, out, err } = await execute(file, args);
+      assert.deepEqual({ code, out }, { code: 2, out: "" }, args);
+      messages.push(`${file} ${args}\n${err}`);
+    }
+    assertSnapshot(import.meta.url, "cli_commands/errors", messages.join("\n"));
+  },
+);

@@ -40,7 +40,7 @@ import { allSyntaxes } from "./command_syntaxes.ts";
 import { workloadFlags } from "@glomers/cluster/options";
 import { createServices } from "@glomers/cluster/components";
 import { Random } from "@glomers/cluster";
-import { codeOf, filesBelow, needs } from "@glomers/test-support/system";
+import { codeOf, filesBelow } from "@glomers/test-support/system";
 import { check, readHistory } from "@glomers/checkers";
 import { challenges } from "@glomers/cluster/workloads";
 import { replay, runTest } from "@glomers/store/run";
@@ -48,7 +48,7 @@ import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
 import { syntax as compare } from "../tools/compare/syntax.ts";
 import { parseBenchOptions, selectAreas } from "../bench/main.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
@@ -330,31 +330,33 @@ Deno.test("docs: the example of write skew prints the output below it", async ()
   assertShown(blocks(page, "console")[0], await findingsOf(command.slice(2)));
 });
 
-Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const command = commandsOn("docs/beyond.md")
-    .find((words) => words.includes("--disk"));
-  assert.ok(command);
-  const runs = [command, [...command, "--wipe-on-kill"]]
-    .map((words) => parseSimulateOptions(words.slice(2)));
-  const { default: program }: { default: Program } = await import(
-    `${root}beyond/lin_kv.ts`
-  );
-  const [kept, wiped] = runs.map(async (options) => {
-    let valid = 0;
-    for (let seed = 1; seed <= 5; seed++) {
-      const result = await simulate(
-        { ...options, seed: `docs/${seed}` },
-        program,
-      );
-      if (result.valid === true) valid++;
-    }
-    return valid;
-  });
-  assert.equal(await kept, 5);
-  assert.ok(await wiped < 4);
-});
+Deno.test(
+  "docs: the lin_kv command is valid, and fails with --wipe-on-kill",
+  needs("TRIES=all"),
+  async () => {
+    const command = commandsOn("docs/beyond.md")
+      .find((words) => words.includes("--disk"));
+    assert.ok(command);
+    const runs = [command, [...command, "--wipe-on-kill"]]
+      .map((words) => parseSimulateOptions(words.slice(2)));
+    const { default: program }: { default: Program } = await import(
+      `${root}beyond/lin_kv.ts`
+    );
+    const [kept, wiped] = runs.map(async (options) => {
+      let valid = 0;
+      for (let seed = 1; seed <= 5; seed++) {
+        const result = await simulate(
+          { ...options, seed: `docs/${seed}` },
+          program,
+        );
+        if (result.valid === true) valid++;
+      }
+      return valid;
+    });
+    assert.equal(await kept, 5);
+    assert.ok(await wiped < 4);
+  },
+);
 
 /**
  * Replaces the fault script in a command with a file made from the page's

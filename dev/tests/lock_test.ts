@@ -9,7 +9,7 @@ import { INSTALLATION } from "@glomers/bundles/installation";
 import { denoEnvironment } from "@glomers/test-support/system";
 import config from "../../deno.json" with { type: "json" };
 import { ProjectCopy } from "../tools/mutants/planting.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 Deno.test("lock file: every task that loads the tools uses it", () => {
   const commands = Object.values(config.tasks)
@@ -21,17 +21,19 @@ Deno.test("lock file: every task that loads the tools uses it", () => {
   }
 });
 
-Deno.test("lock file: run.sh refuses to start the tools if it is out of date", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  await using project = await ProjectCopy.create();
-  const script = `${project.folder}/run.sh`;
-  copyFileSync(`${INSTALLATION}run.sh`, script);
-  Deno.writeTextFileSync(`${project.folder}/deno.lock`, '{ "version": "5" }');
-  const { status, stderr } = spawnSync(script, ["help"], {
-    env: { ...Deno.env.toObject(), ...denoEnvironment() },
-    encoding: "utf8",
-  });
-  assert.notEqual(status, 0);
-  assert.match(stderr, /lockfile is out of date/);
-});
+Deno.test(
+  "lock file: run.sh refuses to start the tools if it is out of date",
+  needs("TRIES=all"),
+  async () => {
+    await using project = await ProjectCopy.create();
+    const script = `${project.folder}/run.sh`;
+    copyFileSync(`${INSTALLATION}run.sh`, script);
+    Deno.writeTextFileSync(`${project.folder}/deno.lock`, '{ "version": "5" }');
+    const { status, stderr } = spawnSync(script, ["help"], {
+      env: { ...Deno.env.toObject(), ...denoEnvironment() },
+      encoding: "utf8",
+    });
+    assert.notEqual(status, 0);
+    assert.match(stderr, /lockfile is out of date/);
+  },
+);

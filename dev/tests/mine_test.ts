@@ -5,8 +5,8 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { TRIES_ALL } from "@glomers/test-support";
 import config from "../../deno.json" with { type: "json" };
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -71,37 +71,39 @@ async function withProject(
   }
 }
 
-Deno.test("mine/: a file is checked and tested when it is named explicitly", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withProject(async (deno) => {
-    const tested = await deno("test", "--no-check", "mine/right_test.ts");
-    assert.ok(tested.success, tested.text);
-    assert.match(tested.text, /1 passed \| 0 failed/);
-    if (TRIES_ALL) {
+Deno.test(
+  "mine/: a file is checked and tested when it is named explicitly",
+  needs("TRIES=all"),
+  () =>
+    withProject(async (deno) => {
+      const tested = await deno("test", "--no-check", "mine/right_test.ts");
+      assert.ok(tested.success, tested.text);
+      assert.match(tested.text, /1 passed \| 0 failed/);
       const wrong = await deno("check", "mine/careless_test.ts");
       assert.equal(wrong.success, false);
       assert.match(wrong.text, /Type 'string' is not assignable/);
-    }
-    const failed = await deno("test", "--no-check", "mine/careless_test.ts");
-    assert.equal(failed.success, false);
-    assert.match(failed.text, /it was run/);
-  }));
+      const failed = await deno("test", "--no-check", "mine/careless_test.ts");
+      assert.equal(failed.success, false);
+      assert.match(failed.text, /it was run/);
+    }),
+);
 
-Deno.test("mine/: the project's own checks ignore the folder", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withProject(async (deno) => {
-    for (
-      const args of [
-        ["fmt", "--check"],
-        ["lint"],
-        ...TRIES_ALL ? [["task", "typecheck"]] : [],
-        ["test", "--no-check", "--lock=deno.lock", "--frozen"],
-      ]
-    ) {
-      const { success, text } = await deno(...args);
-      assert.ok(success, `${args.join(" ")}: ${text}`);
-      assert.doesNotMatch(text, /mine/);
-    }
-  }));
+Deno.test(
+  "mine/: the project's own checks ignore the folder",
+  needs("TRIES=all"),
+  () =>
+    withProject(async (deno) => {
+      for (
+        const args of [
+          ["fmt", "--check"],
+          ["lint"],
+          ["task", "typecheck"],
+          ["test", "--no-check", "--lock=deno.lock", "--frozen"],
+        ]
+      ) {
+        const { success, text } = await deno(...args);
+        assert.ok(success, `${args.join(" ")}: ${text}`);
+        assert.doesNotMatch(text, /mine/);
+      }
+    }),
+);

@@ -5,7 +5,7 @@ import { simulate } from "@glomers/cluster/run";
 import { challenges, runArguments } from "@glomers/cluster/workloads";
 import { type Program } from "@glomers/maelstrom";
 import { measured, MESSAGES } from "./measured.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string): string =>
@@ -66,18 +66,20 @@ Deno.test("README: the text has the size, latency and limit of stage 3d", () => 
 
 for (const { script, lesson } of solutions) {
   if (!lesson.endsWith(".ts")) continue;
-  Deno.test(`README: ${lesson} passes fly.io's tests`, {
-    ignore: !TRIES_ALL,
-  }, async () => {
-    const program: Program = (await import(`${root}${lesson}`)).default;
-    for (const challenge of challenges) {
-      if (challenge.script !== script || challenge.onlyNamed) continue;
-      const flags = [...runArguments(challenge, 3), "--bin", lesson];
-      const { valid, explanation } = await simulate(
-        { ...parseTestOptions(flags), seed: "readme" },
-        program,
-      );
-      assert.equal(valid, true, `${challenge.id}: ${explanation.join("\n")}`);
-    }
-  });
+  Deno.test(
+    `README: ${lesson} passes fly.io's tests`,
+    needs("TRIES=all"),
+    async () => {
+      const program: Program = (await import(`${root}${lesson}`)).default;
+      for (const challenge of challenges) {
+        if (challenge.script !== script || challenge.onlyNamed) continue;
+        const flags = [...runArguments(challenge, 3), "--bin", lesson];
+        const { valid, explanation } = await simulate(
+          { ...parseTestOptions(flags), seed: "readme" },
+          program,
+        );
+        assert.equal(valid, true, `${challenge.id}: ${explanation.join("\n")}`);
+      }
+    },
+  );
 }

@@ -12,7 +12,7 @@ import {
   splitArguments,
 } from "@glomers/test-support/system";
 import { quoted } from "@glomers/flags";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 
 // cspell:ignore cuont frobnicate seedz tset
 
@@ -98,25 +98,27 @@ const runSh = (
   env?: Record<string, string>,
 ) => output(command(machine, join(ROOT, "run.sh"), args, env));
 
-Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    const messages: string[] = [];
-    for (
-      const args of [
-        "--frobnicate",
-        "soak --seedz 3",
-        "workbench tset",
-        "test --shrink",
-      ]
-    ) {
-      const { code, out, err } = await runSh(machine, splitArguments(args));
-      assert.deepEqual({ code, out }, { code: 2, out: "" }, err);
-      messages.push(normalized(err));
-    }
-    assertSnapshot(import.meta.url, "run_sh/errors", messages.join("\n"));
-  }));
+Deno.test(
+  "run.sh: an unknown argument prints one sentence and exits with 2",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const messages: string[] = [];
+      for (
+        const args of [
+          "--frobnicate",
+          "soak --seedz 3",
+          "workbench tset",
+          "test --shrink",
+        ]
+      ) {
+        const { code, out, err } = await runSh(machine, splitArguments(args));
+        assert.deepEqual({ code, out }, { code: 2, out: "" }, err);
+        messages.push(normalized(err));
+      }
+      assertSnapshot(import.meta.url, "run_sh/errors", messages.join("\n"));
+    }),
+);
 
 Deno.test("run.sh: help --all names every challenge and exits 0", () =>
   withMachine(async (machine) => {
@@ -139,9 +141,7 @@ Deno.test("run.sh: help --all lists every command", () =>
 
 Deno.test(
   "run.sh: suggested commands use the path by which the script was called",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withMachine(async (machine) => {
       const run = quoted([join(ROOT, "run.sh")]);
@@ -178,23 +178,25 @@ Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", (
     assert.ok(!out.includes("\x1b"), "color is for terminals only");
   }));
 
-Deno.test("run.sh: --bin tests another program and explains its failure", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    const bin = await machine.script("mute", "#!/bin/sh\nexit 7\n");
-    const args = ["1", "--bin", bin, "--time-limit", "1"];
-    const { code, out } = await runSh(machine, args);
-    assert.equal(code, 1);
-    const text = normalized(out, machine.folder)
-      .replaceAll(/ +\d+ s\b/g, " N s")
-      .replace(/(seed +)\w+/, "$1SEED");
-    assertSnapshot(import.meta.url, "run_sh/failed_challenge", text);
-    const json = JSON.parse((await runSh(machine, [...args, "--json"])).out);
-    assert.deepEqual([json.valid, json.passed, json.failed], [false, 0, 1]);
-    assert.equal(json.stories[0].challenge, "1");
-    assert.equal(json.stories[0].id, json.challenges[0].stories[0].id);
-  }));
+Deno.test(
+  "run.sh: --bin tests another program and explains its failure",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const bin = await machine.script("mute", "#!/bin/sh\nexit 7\n");
+      const args = ["1", "--bin", bin, "--time-limit", "1"];
+      const { code, out } = await runSh(machine, args);
+      assert.equal(code, 1);
+      const text = normalized(out, machine.folder)
+        .replaceAll(/ +\d+ s\b/g, " N s")
+        .replace(/(seed +)\w+/, "$1SEED");
+      assertSnapshot(import.meta.url, "run_sh/failed_challenge", text);
+      const json = JSON.parse((await runSh(machine, [...args, "--json"])).out);
+      assert.deepEqual([json.valid, json.passed, json.failed], [false, 0, 1]);
+      assert.equal(json.stories[0].challenge, "1");
+      assert.equal(json.stories[0].id, json.challenges[0].stories[0].id);
+    }),
+);
 
 Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
   withMachine(async (machine) => {
@@ -206,26 +208,28 @@ Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
   }));
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-  Deno.test(`run.sh: ${signal} leaves no process behind`, {
-    ignore: !TRIES_ALL,
-  }, () =>
-    withMachine(async (machine) => {
-      const pidFile = join(machine.folder, "pid");
-      const bin = join(ROOT, "dev/test_support/nodes/stubborn.sh");
-      const args = ["1", "--bin", bin, "--", pidFile];
-      const running = command(machine, join(ROOT, "run.sh"), args).spawn();
-      const ended = running.output();
-      const pid = await lineIn(pidFile);
-      running.kill(signal);
+  Deno.test(
+    `run.sh: ${signal} leaves no process behind`,
+    needs("TRIES=all"),
+    () =>
+      withMachine(async (machine) => {
+        const pidFile = join(machine.folder, "pid");
+        const bin = join(ROOT, "dev/test_support/nodes/stubborn.sh");
+        const args = ["1", "--bin", bin, "--", pidFile];
+        const running = command(machine, join(ROOT, "run.sh"), args).spawn();
+        const ended = running.output();
+        const pid = await lineIn(pidFile);
+        running.kill(signal);
 
-      const { code, stdout } = await ended;
-      assert.equal(code, { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }[signal]);
-      assert.match(new TextDecoder().decode(stdout), /Interrupted/);
-      const alive = await new Deno.Command("/bin/sh", {
-        args: ["-c", `kill -0 ${pid}`],
-      }).output();
-      assert.equal(alive.success, false, `process ${pid} lives on`);
-    }));
+        const { code, stdout } = await ended;
+        assert.equal(code, { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }[signal]);
+        assert.match(new TextDecoder().decode(stdout), /Interrupted/);
+        const alive = await new Deno.Command("/bin/sh", {
+          args: ["-c", `kill -0 ${pid}`],
+        }).output();
+        assert.equal(alive.success, false, `process ${pid} lives on`);
+      }),
+  );
 }
 
 // ------------------------------------------------------------ real Maelstrom
@@ -266,34 +270,38 @@ Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1",
     assert.match(out, /lost: \[9\]/);
   }));
 
-Deno.test("run.sh: Maelstrom's output is shown if it writes no results", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
-    const path = await machine.script("maelstrom", text);
-    const { code, out } = await runSh(machine, ["1", "--maelstrom", path]);
-    assert.equal(code, 2);
-    assert.match(out, /status 127.*\n.*java: not found/);
-  }));
+Deno.test(
+  "run.sh: Maelstrom's output is shown if it writes no results",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
+      const path = await machine.script("maelstrom", text);
+      const { code, out } = await runSh(machine, ["1", "--maelstrom", path]);
+      assert.equal(code, 2);
+      assert.match(out, /status 127.*\n.*java: not found/);
+    }),
+);
 
-Deno.test("run.sh: --maelstrom does not mistake glomers for Maelstrom", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    const { folder } = machine;
-    await Deno.symlink(join(ROOT, "run.sh"), join(folder, "bin/maelstrom"));
-    await machine.script("maelstrom", fakeMaelstrom(true));
-    const PATH = `${folder}/bin:${folder}:${SYSTEM}`;
-    const real = await runSh(machine, ["1", "--maelstrom"], { PATH });
-    assert.match(real.out, /^1 +Echo +valid +42/m);
+Deno.test(
+  "run.sh: --maelstrom does not mistake glomers for Maelstrom",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const { folder } = machine;
+      await Deno.symlink(join(ROOT, "run.sh"), join(folder, "bin/maelstrom"));
+      await machine.script("maelstrom", fakeMaelstrom(true));
+      const PATH = `${folder}/bin:${folder}:${SYSTEM}`;
+      const real = await runSh(machine, ["1", "--maelstrom"], { PATH });
+      assert.match(real.out, /^1 +Echo +valid +42/m);
 
-    const text = `#!/bin/sh\nexec "${ROOT}/run.sh" "$@"\n`;
-    const wrapper = await machine.script("wrapper", text);
-    const { code, out } = await runSh(machine, ["1", "--maelstrom", wrapper]);
-    assert.equal(code, 2);
-    assert.match(out, /not the real Maelstrom/);
-  }));
+      const text = `#!/bin/sh\nexec "${ROOT}/run.sh" "$@"\n`;
+      const wrapper = await machine.script("wrapper", text);
+      const { code, out } = await runSh(machine, ["1", "--maelstrom", wrapper]);
+      assert.equal(code, 2);
+      assert.match(out, /not the real Maelstrom/);
+    }),
+);
 
 Deno.test("run.sh: test runs the named test file, from any folder", () =>
   withMachine(async (machine) => {
@@ -467,25 +475,27 @@ ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
     assert.match(nowhere.err, /XDG_CACHE_HOME/);
   }));
 
-Deno.test("run.sh: a package that cannot be downloaded gives exit code 2", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    await using registry = Deno.serve({
-      hostname: "127.0.0.1",
-      port: 0,
-      onListen() {},
-    }, () => new Response(null, { status: 404 }));
-    for (const args of [["1"], ["workbench", "check", "history.jsonl"]]) {
-      const { code, err } = await runSh(machine, args, {
-        DENO_DIR: join(machine.folder, "cache"),
-        NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
-        GLOMERS_NO_BUNDLE: "1",
-      });
-      assert.equal(code, 2, err);
-      assert.match(err, /DENO_DIR/);
-    }
-  }));
+Deno.test(
+  "run.sh: a package that cannot be downloaded gives exit code 2",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      await using registry = Deno.serve({
+        hostname: "127.0.0.1",
+        port: 0,
+        onListen() {},
+      }, () => new Response(null, { status: 404 }));
+      for (const args of [["1"], ["workbench", "check", "history.jsonl"]]) {
+        const { code, err } = await runSh(machine, args, {
+          DENO_DIR: join(machine.folder, "cache"),
+          NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
+          GLOMERS_NO_BUNDLE: "1",
+        });
+        assert.equal(code, 2, err);
+        assert.match(err, /DENO_DIR/);
+      }
+    }),
+);
 
 Deno.test("run.sh: the script works through a symlink", () =>
   withMachine(async (machine) => {
@@ -518,16 +528,21 @@ Deno.test("run.sh: a clone with CRLF conversion starts, and so do its solutions"
     assert.equal(code, 0, err);
   }));
 
-Deno.test("run.sh: compile fails if the executable does not answer init", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withMachine(async (machine) => {
-    const env = { DENORT_BIN: Deno.execPath() };
-    const { code, out, err } = await runSh(machine, ["compile"], env);
-    assert.equal(code, 2);
-    assert.equal(out, "");
-    assert.match(err, /echo\.ts did not answer init.*\nDENORT_BIN is set to /);
-  }));
+Deno.test(
+  "run.sh: compile fails if the executable does not answer init",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const env = { DENORT_BIN: Deno.execPath() };
+      const { code, out, err } = await runSh(machine, ["compile"], env);
+      assert.equal(code, 2);
+      assert.equal(out, "");
+      assert.match(
+        err,
+        /echo\.ts did not answer init.*\nDENORT_BIN is set to /,
+      );
+    }),
+);
 
 Deno.test("echo.ts: the shebang starts the node, which exits when stdin closes", () =>
   withMachine(async (machine) => {

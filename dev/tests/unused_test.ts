@@ -1,7 +1,7 @@
 /** Tests `.ci/unused` on a small workspace. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 
 const SCRIPT = fileURLToPath(new URL("../../.ci/unused", import.meta.url));
@@ -26,20 +26,24 @@ function check(
   return { code, output: decoder.decode(stdout) + decoder.decode(stderr) };
 }
 
-Deno.test("unused: an import by a package's name counts as a use", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const { code, output } = check({});
-  assert.equal(code, 0, output);
-});
+Deno.test(
+  "unused: an import by a package's name counts as a use",
+  needs("TRIES=all"),
+  () => {
+    const { code, output } = check({});
+    assert.equal(code, 0, output);
+  },
+);
 
-Deno.test("unused: a needless export and an unused file fail", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const { code, output } = check({
-    "part/mod.ts": "export const needless = 1; export const used = needless;",
-    "part/orphan.ts": "console.log(1);",
-  });
-  assert.equal(code, 1, output);
-  assertMentions(output, "needless", "part/orphan.ts");
-});
+Deno.test(
+  "unused: a needless export and an unused file fail",
+  needs("TRIES=all"),
+  () => {
+    const { code, output } = check({
+      "part/mod.ts": "export const needless = 1; export const used = needless;",
+      "part/orphan.ts": "console.log(1);",
+    });
+    assert.equal(code, 1, output);
+    assertMentions(output, "needless", "part/orphan.ts");
+  },
+);

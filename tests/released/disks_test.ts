@@ -5,7 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ErrorCode } from "@glomers/maelstrom";
 import { linesOf } from "@glomers/common";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const linKv = `${root}tests/released/9ad586c/lin-kv`;

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { type Body, message, Node } from "@glomers/maelstrom";
-import { TRIES_ALL } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { Clock } from "../support/clock.ts";
+import { needs } from "@glomers/test-support";
 
 type Step = (node: Node) => unknown;
 
@@ -125,9 +125,7 @@ for (
 ) {
   Deno.test(
     `released: overridden members are used wherever ${commit} used them`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     async () => {
       using folder = folderWith({});
       const archive = `${folder.path}/lib.tar`;

@@ -23,7 +23,6 @@ import {
 import { TestCluster } from "@glomers/cluster/testing";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
-import { TRIES_ALL } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { history, op } from "@glomers/test-support/histories";
 import {
@@ -32,6 +31,7 @@ import {
   quantiles,
 } from "@glomers/cluster/custom";
 import { readReleased, RELEASES } from "./releases.ts";
+import { needs } from "@glomers/test-support";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {
@@ -63,43 +63,52 @@ function readSolution(commit: string, name: string): string {
     .replace(/"\.\.?\/lib\/maelstrom\.ts"/, () => `"${LIBRARY}"`);
 }
 
-Deno.test("released: the solutions of every release pass the type check", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const files: Record<string, string> = {};
-  for (const [commit, scripts] of Object.entries(released)) {
-    for (const name of Object.keys(scripts)) {
-      files[`${commit}/${name}.ts`] = readSolution(commit, name);
+Deno.test(
+  "released: the solutions of every release pass the type check",
+  needs("TRIES=all"),
+  () => {
+    const files: Record<string, string> = {};
+    for (const [commit, scripts] of Object.entries(released)) {
+      for (const name of Object.keys(scripts)) {
+        files[`${commit}/${name}.ts`] = readSolution(commit, name);
+      }
     }
-  }
-  using folder = folderWith(files);
-  const { status, stderr } = spawnSync(
-    Deno.execPath(),
-    ["check", "--quiet", "--no-config", ...Object.keys(files)],
-    { cwd: folder.path, encoding: "utf8" },
-  );
-  assert.equal(status, 0, stderr);
-});
+    using folder = folderWith(files);
+    const { status, stderr } = spawnSync(
+      Deno.execPath(),
+      ["check", "--quiet", "--no-config", ...Object.keys(files)],
+      { cwd: folder.path, encoding: "utf8" },
+    );
+    assert.equal(status, 0, stderr);
+  },
+);
 
 for (const [commit, scripts] of Object.entries(released)) {
   for (const [name, flags] of Object.entries(scripts)) {
-    Deno.test(`released: ${name}.ts of ${commit} keeps its guarantees`, {
-      ignore: !TRIES_ALL,
-    }, async () => {
-      using folder = folderWith({ "node.ts": readSolution(commit, name) });
-      const module: { default: Program } = await import(
-        pathToFileURL(`${folder.path}/node.ts`).href
-      );
-      for (const seed of ["a", "b"]) {
-        const all = `--bin - --seed ${seed} --node-count 3 ${FAULTS} ${flags}`;
-        const run = await simulate(
-          parseTestOptions(all.split(" ")),
-          module.default,
+    Deno.test(
+      `released: ${name}.ts of ${commit} keeps its guarantees`,
+      needs("TRIES=all"),
+      async () => {
+        using folder = folderWith({ "node.ts": readSolution(commit, name) });
+        const module: { default: Program } = await import(
+          pathToFileURL(`${folder.path}/node.ts`).href
         );
-        assert.equal(run.valid, true, `${seed}: ${run.explanation.join("\n")}`);
-        assert.ok(run.operations > 10 && run.faultCounts.length > 0);
-      }
-    });
+        for (const seed of ["a", "b"]) {
+          const all =
+            `--bin - --seed ${seed} --node-count 3 ${FAULTS} ${flags}`;
+          const run = await simulate(
+            parseTestOptions(all.split(" ")),
+            module.default,
+          );
+          assert.equal(
+            run.valid,
+            true,
+            `${seed}: ${run.explanation.join("\n")}`,
+          );
+          assert.ok(run.operations > 10 && run.faultCounts.length > 0);
+        }
+      },
+    );
   }
 }
 

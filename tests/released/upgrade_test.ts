@@ -14,7 +14,6 @@ import assert from "node:assert/strict";
 import { Random } from "@glomers/cluster";
 import { parseRun } from "@glomers/cluster/options";
 import { argumentsOf, type Claims, targets } from "@glomers/dev/targets";
-import { TRIES_ALL } from "@glomers/test-support";
 import {
   type Build,
   importBuild,
@@ -28,6 +27,7 @@ import {
   planSideBySide,
   upgradeTime,
 } from "./upgrade_plan.ts";
+import { needs } from "@glomers/test-support";
 
 const SETTINGS = "--concurrency 2n --nemesis-interval 6 " +
   "--latency 20 --latency-dist exponential --p-loss 0.02 --p-duplicate 0.05 " +
@@ -168,9 +168,7 @@ for (const commit of RELEASES.slice(RELEASES.indexOf(OLDEST))) {
   for (const [name, claims] of rows) {
     Deno.test(
       `upgrade: ${name} keeps its guarantees and data with nodes of ${commit}`,
-      {
-        ignore: !TRIES_ALL,
-      },
+      needs("TRIES=all"),
       async () => {
         const from = await releasedBuild(commit, claims.program);
         const to = await importBuild(claims.program);
@@ -194,9 +192,7 @@ for (const commit of RELEASES.slice(RELEASES.indexOf(OLDEST))) {
 
 Deno.test(
   "upgrade: txn.ts from f77e98e1 to abb4aac6 is rejected, because it loses data",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const problems = await findProblems(targets.txn, {
       from: await releasedBuild("f77e98e1", "txn.ts"),

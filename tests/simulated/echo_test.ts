@@ -3,8 +3,7 @@ import echo from "../../echo.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { loadWording } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
-import { tries, TRIES_ALL } from "@glomers/test-support";
+import { needs, tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
   const options = parseRun([
@@ -81,9 +81,7 @@ for (
 
 Deno.test(
   "kafka: at most 4 messages per operation with five nodes under partitions",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const seeds = [2, 3, 4];
     let total = 0;

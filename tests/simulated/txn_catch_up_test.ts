@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import txn from "../../txn.ts";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const KEYS = 2000;
 /** A message of at least this many characters carries most of the keys. */
@@ -101,16 +101,18 @@ async function countCopies(fault: string, options: TestClusterOptions) {
 }
 
 for (const fault of Object.keys(faults)) {
-  Deno.test(`txn: after ${fault}, each peer sends at most one copy`, {
-    ignore: !TRIES_ALL && fault !== "a restart",
-  }, async () => {
-    for (const latency of [1, 100, 500]) {
-      const { received, returned } = await countCopies(fault, { latency });
-      assert.ok(received <= PEERS.length, `${received} at ${latency} ms`);
-      // The first copy may be forwarded to the peer whose own is still to come.
-      assert.ok(returned <= 1, `${returned} returned at ${latency} ms`);
-    }
-  });
+  Deno.test(
+    `txn: after ${fault}, each peer sends at most one copy`,
+    needs(fault !== "a restart" && "TRIES=all"),
+    async () => {
+      for (const latency of [1, 100, 500]) {
+        const { received, returned } = await countCopies(fault, { latency });
+        assert.ok(received <= PEERS.length, `${received} at ${latency} ms`);
+        // The first copy may be forwarded to the peer whose own is still to come.
+        assert.ok(returned <= 1, `${returned} returned at ${latency} ms`);
+      }
+    },
+  );
 
   Deno.test(`txn: after ${fault}, reordering causes few extra copies`, async () => {
     const { received } = await countCopies(fault, {

@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { assertMentions } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
 
 Deno.test(
   "--help prints a script's flags and their defaults",

@@ -5,8 +5,7 @@
  * `deno task golden` and review the diff.
  */
 import { play } from "@glomers/test-support/scenarios";
-import { assertFileText } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertFileText, needs } from "@glomers/test-support";
 
 const folder = new URL("../golden/", import.meta.url);
 

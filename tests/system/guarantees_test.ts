@@ -7,7 +7,7 @@
  * well as backticks and any text in parentheses.
  */
 import assert from "node:assert/strict";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const SOLUTIONS = [
   "echo",

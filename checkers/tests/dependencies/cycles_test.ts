@@ -8,7 +8,7 @@ import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
 import { Anomalies } from "../../findings/anomalies.ts";
 import { verdict } from "../../txn/result.ts";
 import { components, EdgeList, Graph } from "../../dependencies/graph.ts";
-import { trials, TRIES_ALL } from "@glomers/test-support";
+import { needs, trials } from "@glomers/test-support";
 
 type Edge = readonly [from: number, to: number, rel: RelName];
 
@@ -137,9 +137,7 @@ Deno.test("cycles: a path of 100,000 transactions does not overflow the stack", 
 
 Deno.test(
   "cycles: an abandoned search makes the verdict unknown only for models that depend on it",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () => {
     // The search must follow the chain from every `b` to learn that it reaches no
     // `a`.

@@ -1,9 +1,9 @@
 /** Tests that a record without an end is refused before it fills the memory. */
 import assert from "node:assert/strict";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { TRIES_ALL } from "@glomers/test-support";
 import { LONG_RECORD } from "../../formats/format.ts";
 import { readRecords } from "../../formats/read.ts";
+import { needs } from "@glomers/test-support";
 
 const EDN = "\n{:type :invoke, :process 0, :f :write, :value [";
 const JSONL = '\n{"type":"invoke","process":0,"f":"write","value":[';
@@ -35,23 +35,25 @@ const READER = `
   await readRecords(ReadableStream.from(chunks))
     .catch((error) => console.log("line " + error.line));`;
 
-Deno.test("endless: a record is refused by line, within a small heap", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const flags = [...LOCK_FLAGS, "--v8-flags=--max-old-space-size=750"];
-  for (const input of CASES.map((parts) => JSON.stringify(parts))) {
-    const { stdout, stderr } = new Deno.Command(Deno.execPath(), {
-      args: ["eval", ...flags, READER, input],
-      cwd: import.meta.dirname,
-    }).outputSync();
-    const decoder = new TextDecoder();
-    assert.equal(
-      decoder.decode(stdout),
-      "line 2\n",
-      input + decoder.decode(stderr),
-    );
-  }
-});
+Deno.test(
+  "endless: a record is refused by line, within a small heap",
+  needs("TRIES=all"),
+  () => {
+    const flags = [...LOCK_FLAGS, "--v8-flags=--max-old-space-size=750"];
+    for (const input of CASES.map((parts) => JSON.stringify(parts))) {
+      const { stdout, stderr } = new Deno.Command(Deno.execPath(), {
+        args: ["eval", ...flags, READER, input],
+        cwd: import.meta.dirname,
+      }).outputSync();
+      const decoder = new TextDecoder();
+      assert.equal(
+        decoder.decode(stdout),
+        "line 2\n",
+        input + decoder.decode(stderr),
+      );
+    }
+  },
+);
 
 Deno.test("endless: a long record that does end is read in full", async () => {
   const item = "[it's (".padEnd(500, "x");

@@ -4,7 +4,7 @@ import { abridge } from "../../findings/abridge.ts";
 import { refuseDeepRecords } from "../../formats/nesting.ts";
 import { readErrorOf, readText } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -69,13 +69,15 @@ Deno.test("limits: a record that contains itself is refused", () => {
   assert.throws(() => refuseDeepRecords([{}, { value }]), { line: 2 });
 });
 
-Deno.test("limits: a huge Python string is read", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const value = "a".repeat(10_000_000);
-  const { history } = await readText(csvWith(`'${value}'`));
-  assert.ok(history[0].value === value);
-});
+Deno.test(
+  "limits: a huge Python string is read",
+  needs("TRIES=all"),
+  async () => {
+    const value = "a".repeat(10_000_000);
+    const { history } = await readText(csvWith(`'${value}'`));
+    assert.ok(history[0].value === value);
+  },
+);
 
 Deno.test("limits: huge parts of a result are shortened and stay distinct", () => {
   const half = "a".repeat(100_000);

@@ -3,12 +3,7 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../sets/set_full.ts";
 import { formats } from "../../formats/read.ts";
 import { type Op } from "../../history.ts";
-import {
-  CheckFolder,
-  codeOf,
-  needs,
-  outputOf,
-} from "@glomers/test-support/system";
+import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
 import {
   jsonLines,
   readErrorOf,
@@ -16,7 +11,7 @@ import {
   refusalAt,
 } from "@glomers/test-support/histories";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -104,9 +99,7 @@ async function record(
 
 Deno.test(
   "docs: the TypeScript recorder produces a history that can be checked",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     await record(
       (file) => read(`examples/recorder/${file}`),

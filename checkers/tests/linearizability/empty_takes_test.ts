@@ -12,7 +12,7 @@ import { check } from "../../mod.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { randomIntervals } from "../oracles/intervals.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 for (
   const [model, put, take] of [
@@ -75,34 +75,37 @@ function randomQueue(random: Random): Interval<ElementOperation>[] {
   });
 }
 
-Deno.test("empty takes: the shortcuts agree with the search", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const random = new Random("empty takes");
-  const counts = { valid: 0, invalidByEmpty: 0 };
-  for (let i = 0; i < 4000; i++) {
-    const intervals = randomQueue(random);
-    for (
-      const [shortcut, search] of [
-        [fifoQueue.shortcut, linearize(fifoQueue, intervals)],
-        [
-          wholeUnorderedQueue.shortcut,
-          linearize(wholeUnorderedQueue, intervals),
-        ],
-      ] as const
-    ) {
-      const found = shortcut?.(intervals);
-      if (found === undefined) continue;
-      const input = JSON.stringify(intervals);
-      assert.equal(found.linearizable, search.linearizable, input);
-      if (found.linearizable) counts.valid++;
-      const isEmptyTake = (id: number) => intervals[id].operation.f === "empty";
-      if (found.stuck.some(isEmptyTake)) counts.invalidByEmpty++;
+Deno.test(
+  "empty takes: the shortcuts agree with the search",
+  needs("TRIES=all"),
+  () => {
+    const random = new Random("empty takes");
+    const counts = { valid: 0, invalidByEmpty: 0 };
+    for (let i = 0; i < 4000; i++) {
+      const intervals = randomQueue(random);
+      for (
+        const [shortcut, search] of [
+          [fifoQueue.shortcut, linearize(fifoQueue, intervals)],
+          [
+            wholeUnorderedQueue.shortcut,
+            linearize(wholeUnorderedQueue, intervals),
+          ],
+        ] as const
+      ) {
+        const found = shortcut?.(intervals);
+        if (found === undefined) continue;
+        const input = JSON.stringify(intervals);
+        assert.equal(found.linearizable, search.linearizable, input);
+        if (found.linearizable) counts.valid++;
+        const isEmptyTake = (id: number) =>
+          intervals[id].operation.f === "empty";
+        if (found.stuck.some(isEmptyTake)) counts.invalidByEmpty++;
+      }
     }
-  }
-  assert.ok(counts.valid > 1000, JSON.stringify(counts));
-  assert.ok(counts.invalidByEmpty > 200, JSON.stringify(counts));
-});
+    assert.ok(counts.valid > 1000, JSON.stringify(counts));
+    assert.ok(counts.invalidByEmpty > 200, JSON.stringify(counts));
+  },
+);
 
 Deno.test("empty takes: large concurrent queues need no search", () => {
   const clients = Array.from({ length: 40 }, (_, i) => i);

@@ -22,10 +22,10 @@ import { Random } from "@glomers/common/random";
 import { verifyFindings } from "@glomers/test-support/evidence";
 import { history, op } from "@glomers/test-support/histories";
 import { execute, type ObjectName } from "../oracles/executions.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
-const HISTORIES = TRIES_ALL ? 30_000 : 1000;
-const EXPLAINED_HISTORIES = TRIES_ALL ? 2000 : 100;
+const HISTORIES = sized({ quick: 1000, full: 30_000 });
+const EXPLAINED_HISTORIES = sized({ quick: 100, full: 2000 });
 
 /** Limits under which only a monitor can reach a verdict. */
 const NO_SEARCH = { limits: { configurations: 0, bytes: 0 }, isKeyed: false };
@@ -108,31 +108,36 @@ function testMonitor<State, Operation>(
     assert.ok(explained > 0.1 * EXPLAINED_HISTORIES);
   });
 
-  Deno.test(`monitors: ${name} decides a history of 50 clients`, {
-    ignore: !TRIES_ALL,
-  }, () => {
-    const operations = name === "linearizable-set" ? 60 : 1000;
-    const check = (firstFault: number) => {
-      const events = execute(name, {
-        operations,
-        clients: 50,
-        indeterminate: 0.01,
-        isFaulty: (operation) => operation >= firstFault,
-      }, new Random("many clients"));
-      const { valid, findings = [] } = checkLinearizability(
-        events,
-        model,
-        NO_SEARCH,
-      );
-      assert.deepEqual(verifyFindings(findings, events), []);
-      return {
-        valid,
-        hasSteps: findings.some(({ steps }) => steps.length > 0),
+  Deno.test(
+    `monitors: ${name} decides a history of 50 clients`,
+    needs("TRIES=all"),
+    () => {
+      const operations = name === "linearizable-set" ? 60 : 1000;
+      const check = (firstFault: number) => {
+        const events = execute(name, {
+          operations,
+          clients: 50,
+          indeterminate: 0.01,
+          isFaulty: (operation) => operation >= firstFault,
+        }, new Random("many clients"));
+        const { valid, findings = [] } = checkLinearizability(
+          events,
+          model,
+          NO_SEARCH,
+        );
+        assert.deepEqual(verifyFindings(findings, events), []);
+        return {
+          valid,
+          hasSteps: findings.some(({ steps }) => steps.length > 0),
+        };
       };
-    };
-    assert.deepEqual(check(Infinity), { valid: true, hasSteps: false });
-    assert.deepEqual(check(0.8 * operations), { valid: false, hasSteps: true });
-  });
+      assert.deepEqual(check(Infinity), { valid: true, hasSteps: false });
+      assert.deepEqual(check(0.8 * operations), {
+        valid: false,
+        hasSteps: true,
+      });
+    },
+  );
 }
 
 testMonitor("cas-register", casRegister);

@@ -9,9 +9,9 @@ import { linearize } from "../../linearizability/search/linearize.ts";
 import { quickSearch } from "../../linearizability/search/quick_search.ts";
 import { Random } from "@glomers/common/random";
 import { randomIntervals } from "../oracles/intervals.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { sized } from "@glomers/test-support";
 
-const HISTORIES = TRIES_ALL ? 60_000 : 3000;
+const HISTORIES = sized({ quick: 3000, full: 60_000 });
 const VALUES = ["null", "1", "2", "3"];
 
 function randomOperation(random: Random): RegisterOperation {

@@ -15,7 +15,7 @@ import {
   runs,
   WORKLOADS,
 } from "@glomers/test-support/histories";
-import { triedOf, TRIES_ALL } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 
 const NAMES = [
   ...ROLES,
@@ -45,28 +45,38 @@ const MODELS = Object.keys(WORKLOADS);
 const CASES = 60;
 
 for (const model of MODELS) {
-  Deno.test(`${model}: zero-valued fields never make a violation valid`, {
-    ignore: !TRIES_ALL && !triedOf(MODELS).includes(model),
-  }, () =>
-    fc.assert(
-      fc.property(
-        plans(model),
-        ordinaryRecordStyle,
-        fc.array(anyPadding, { minLength: 1, maxLength: 8 }),
-        (plan, style, paddings) => {
-          const { operations } = generate({ ...plan, hasViolation: true });
-          const records = recordsOf(model, operations, CLEAN_FILE, () => style);
-          for (const padding of paddings) {
-            const padded = records.map((record) => ({ ...padding, ...record }));
-            assert(
-              !isValid(padded, model),
-              [padding, ...padded].map((item) => JSON.stringify(item))
-                .join("\n"),
+  Deno.test(
+    `${model}: zero-valued fields never make a violation valid`,
+    needs(!triedOf(MODELS).includes(model) && "TRIES=all"),
+    () =>
+      fc.assert(
+        fc.property(
+          plans(model),
+          ordinaryRecordStyle,
+          fc.array(anyPadding, { minLength: 1, maxLength: 8 }),
+          (plan, style, paddings) => {
+            const { operations } = generate({ ...plan, hasViolation: true });
+            const records = recordsOf(
+              model,
+              operations,
+              CLEAN_FILE,
+              () => style,
             );
-          }
-        },
+            for (const padding of paddings) {
+              const padded = records.map((record) => ({
+                ...padding,
+                ...record,
+              }));
+              assert(
+                !isValid(padded, model),
+                [padding, ...padded].map((item) => JSON.stringify(item))
+                  .join("\n"),
+              );
+            }
+          },
+        ),
+        // `TRIES=all` already tries ten times as many models.
+        { ...runs(`zero ${model}`, CASES), numRuns: CASES },
       ),
-      // `TRIES=all` already tries ten times as many models.
-      { ...runs(`zero ${model}`, CASES), numRuns: CASES },
-    ));
+  );
 }

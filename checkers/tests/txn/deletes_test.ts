@@ -15,7 +15,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { sized } from "@glomers/test-support";
 
 type Step = [f: string, key: unknown, value: unknown];
 
@@ -70,7 +70,7 @@ function isAllowedWithDeletes(
 for (const model of oracleModels) {
   Deno.test(`deletes: ${model} agrees with the oracle`, () => {
     const verdicts = new Set<unknown>();
-    for (let i = 0; i < (TRIES_ALL ? 300 : 60); i++) {
+    for (let i = 0; i < sized({ quick: 60, full: 300 }); i++) {
       const seed = `deletes/${model}/${i}`;
       const original = randomTransactions(seed, "w");
       if (original.flatMap(stepsOf).length > 24) continue;
@@ -101,7 +101,7 @@ for (
   ] as const
 ) {
   Deno.test(`deletes: a long history of a correct database satisfies ${model}`, () => {
-    const count = TRIES_ALL ? 1000 : 200;
+    const count = sized({ quick: 200, full: 1000 });
     const run = runDatabase({ isolation, seed: model, write: "w", count });
     const history = withDeletes(run, model, 0.3);
     const { valid } = checkRwRegister(history, { consistencyModels: [model] });

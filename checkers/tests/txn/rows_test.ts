@@ -1,6 +1,5 @@
 /** Tests of tables whose rows are inserted and deleted. */
 import assert from "node:assert/strict";
-import { TRIES_ALL } from "@glomers/test-support";
 import { assertVerified } from "@glomers/test-support/evidence";
 import {
   runTable,
@@ -18,6 +17,7 @@ import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
 import { withDeadline } from "../../util/deadline.ts";
 import { chunksOf } from "@glomers/test-support/histories";
+import { sized } from "@glomers/test-support";
 
 /** Checks a log of statements, and verifies the findings. */
 async function checkLog(
@@ -38,7 +38,7 @@ async function checkLog(
 
 Deno.test("rows: the verdicts agree with the oracle, and the findings with the log", async () => {
   const counts = { true: 0, false: 0, unknown: 0 };
-  const goal = TRIES_ALL ? 10_000 : 400;
+  const goal = sized({ quick: 400, full: 10_000 });
   for (let i = 0; counts.true + counts.false < goal; i++) {
     const { log, model, startsEmpty, isValid } = tableCase(`rows/${i}`);
     const text = tableLog(log);
@@ -86,7 +86,7 @@ Deno.test("rows: a log that needs a long proof is refuted", async () => {
 });
 
 Deno.test("rows: an order is found that is far from that of the commits", async () => {
-  for (let i = 0; i < (TRIES_ALL ? 40 : 4); i++) {
+  for (let i = 0; i < sized({ quick: 4, full: 40 }); i++) {
     const level = i % 2 === 0 ? "serializable" : "snapshot-isolation";
     const log = runTable({
       seed: `far/${i}`,

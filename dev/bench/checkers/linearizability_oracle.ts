@@ -6,9 +6,10 @@
  */
 import { comparisons } from "@glomers/checkers/oracles";
 import { atMost, type Row } from "../row.ts";
+import { sized } from "@glomers/test-support";
 
 /** The number of histories per model. The full comparison takes much longer. */
-const COUNT = Deno.env.get("TRIES") === "all" ? 100_000 : 20_000;
+const COUNT = sized({ quick: 20_000, full: 100_000 });
 
 export function* rows(): Generator<Row> {
   for (const [name, compare] of comparisons) {

@@ -13,10 +13,11 @@ import {
   oracleModels,
 } from "@glomers/checkers/oracles";
 import { atMost, type Row } from "../row.ts";
+import { sized } from "@glomers/test-support";
 
 const area = "txn_oracle";
 /** The number of histories per model. The full comparison takes much longer. */
-const COUNT = Deno.env.get("TRIES") === "all" ? 100_000 : 5000;
+const COUNT = sized({ quick: 5000, full: 100_000 });
 /**
  * The models for which the rw-register checker is allowed to return an unknown
  * verdict.

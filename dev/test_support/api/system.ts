@@ -35,7 +35,6 @@ export {
   read,
   until,
 } from "../system/processes.ts";
-export { isAvailable, needs } from "../system/requirements.ts";
 export {
   maelstromRunFiles,
   MAELSTROMS,

@@ -8,10 +8,11 @@ import { fileURLToPath } from "node:url";
 import { type Locator, type Page } from "playwright-core";
 import { type WorkerJob, type WorkerReply } from "@glomers/lab/site";
 import { type Opened, type PageSettings, TIMEOUT } from "./chromium.ts";
-import { show, testPage, type TestSettings } from "./pages.ts";
+import { show, testPage } from "./pages.ts";
 import { Site } from "./site.ts";
 import { type VerdictName } from "@glomers/viewer/text";
 import { type FaultStep } from "@glomers/cluster/faults";
+import { type TestOptions } from "../system/requirements.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -43,7 +44,7 @@ export function testRun(
   name: string,
   flags: string,
   look: (page: Page, t: Deno.TestContext) => Promise<void>,
-  settings?: PageSettings & TestSettings,
+  settings?: PageSettings & TestOptions,
 ): void {
   testPage(name, async (t) => {
     site ??= new Site();

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { type Opened, type PageSettings, Tab } from "./chromium.ts";
 import { startBrowser, type TestBrowser } from "./test_browser.ts";
-import { needs, type Tool } from "../system/requirements.ts";
+import { needs, type TestOptions } from "../system/requirements.ts";
 
 let started: Promise<TestBrowser> | undefined;
 
@@ -32,28 +32,15 @@ export async function show(
   });
 }
 
-/** Options that control when a browser test runs. */
-export interface TestSettings {
-  /**
-   * Whether the test runs only with `TRIES=all`. Each page takes seconds, so
-   * use this for behavior that other tests mostly cover.
-   *
-   * @default false
-   */
-  readonly isForCi?: boolean;
-  /** The tools that the test needs besides Chromium. */
-  readonly tools?: readonly Tool[];
-}
-
 /** Defines a browser test, which is ignored if Chromium is missing. */
 export function testPage(
   name: string,
   perform: (t: Deno.TestContext) => Promise<void>,
-  { isForCi = false, tools = [] }: TestSettings = {},
+  { ignore }: TestOptions = {},
 ): void {
   Deno.test({
     name,
-    ...needs("chromium", ...tools, ...isForCi ? ["TRIES=all" as const] : []),
+    ignore: ignore || needs("chromium").ignore,
     fn: perform,
     // The shared browser outlives the test.
     sanitizeOps: false,

@@ -13,6 +13,7 @@ import { testEnvironment } from "./environment.ts";
 import { runInGroup } from "./process_group.ts";
 import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
+import { explainIgnored, UNMET_FILE_VARIABLE } from "./ignored.ts";
 
 const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
 
@@ -55,7 +56,8 @@ export async function runSuite(
   for (const signal of SIGNALS) {
     Deno.addSignalListener(signal, () => stop.abort(INTERRUPTED));
   }
-  using folder = folderWith({});
+  using folder = folderWith({ unmet: "" });
+  const unmetFile = `${folder.path}/unmet`;
   const threads = writeThreads(files, folder.path);
   const reporter = new Reporter();
   const isCondensed = !args.some((arg) => OWN_FORMAT.test(arg));
@@ -66,7 +68,11 @@ export async function runSuite(
   );
   const [status] = await Promise.all([
     runInGroup(testCommand([deadline.flag, ...threads, ...args]), {
-      env: { DENO_JOBS: `${THREADS}`, ...testEnvironment() },
+      env: {
+        DENO_JOBS: `${THREADS}`,
+        ...testEnvironment(),
+        [UNMET_FILE_VARIABLE]: unmetFile,
+      },
       signal: stop.signal,
       deadline: deadline.signal,
       onOutput: (line) => isCondensed ? reporter.read(line) : console.log(line),
@@ -81,7 +87,10 @@ export async function runSuite(
   ]);
   const reason: string | undefined = stop.signal.reason ??
     describeCrash(status, reporter);
-  if (reason === undefined) return status.success ? 0 : 1;
+  if (reason === undefined) {
+    for (const paragraph of explainIgnored(unmetFile)) console.error(paragraph);
+    return status.success ? 0 : 1;
+  }
   reporter.erase();
   console.error(`${reason}\nFAILED`);
   return reason === INTERRUPTED ? 130 : 1;

@@ -5,13 +5,17 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { TRIES_ALL } from "../tries.ts";
+import { sized } from "../tries.ts";
 
 /**
  * The number of files per thread. Each thread spends over a second on loading
  * modules, so the groups are large. Most browser tests need `TRIES=all`.
  */
-const SHARE = { pages: TRIES_ALL ? 5 : 40, checkers: 16, others: 32 };
+const SHARE = {
+  pages: sized({ quick: 40, full: 5 }),
+  checkers: 16,
+  others: 32,
+};
 
 function kindOf(path: string): keyof typeof SHARE {
   if (path.endsWith("_page_test.ts")) return "pages";

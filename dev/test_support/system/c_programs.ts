@@ -8,7 +8,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { needs } from "./requirements.ts";
+import { needs, type TestOptions } from "./requirements.ts";
 
 let folder: string | undefined;
 
@@ -40,8 +40,7 @@ export function compiled(name: string): string {
 export function testWithC(
   name: string,
   fn: () => Promise<void>,
-  { isSlow = false } = {},
+  { ignore }: TestOptions = {},
 ): void {
-  const tools = ["linux-x64", "cc"] as const;
-  Deno.test(name, isSlow ? needs(...tools, "TRIES=all") : needs(...tools), fn);
+  Deno.test(name, ignore ? { ignore } : needs("linux-x64", "cc"), fn);
 }

@@ -6,8 +6,9 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { TRIES_ALL } from "../tries.ts";
+import { sized } from "../tries.ts";
 import { onPath } from "./on_path.ts";
+import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
 /** Returns a command's output, or undefined if it fails or cannot start. */
 function outputOf(command: string, input?: string): string | undefined {
@@ -22,6 +23,9 @@ function outputOf(command: string, input?: string): string | undefined {
 
 const isGranted = (permission: Deno.PermissionDescriptor): boolean =>
   Deno.permissions.querySync(permission).state === "granted";
+
+const readVariable = (variable: string): string | undefined =>
+  isGranted({ name: "env", variable }) ? Deno.env.get(variable) : undefined;
 
 const succeeds = (command: string, input?: string): boolean =>
   outputOf(command, input) !== undefined;
@@ -67,11 +71,19 @@ const PROBES = {
 /** A program, a toolchain, a platform or Deno's permissions. */
 export type Tool = keyof typeof PROBES;
 
-/** A condition for running a test. Slow tests require `TRIES=all`. */
-type Requirement = Tool | "TRIES=all";
+/**
+ * A condition for running a test. A slow test requires `TRIES=all`. `false` is no
+ * condition, as in `needs(isLarge && "TRIES=all")`.
+ */
+type Requirement = Tool | "TRIES=all" | false;
+
+/** The options of a test that {@linkcode needs} sets. */
+export type TestOptions = Pick<Deno.TestDefinition, "ignore">;
+
+const SKIPS_SLOW_TESTS = sized({ quick: true, full: false });
 
 const probed = new Map<Tool, boolean>();
-const reported = new Set<Tool>();
+const reported = new Set<Requirement>();
 
 /** Returns whether a tool works here. To skip a test, use {@linkcode needs}. */
 export function isAvailable(tool: Tool): boolean {
@@ -88,22 +100,32 @@ export function isAvailable(tool: Tool): boolean {
 export function needs(
   ...requirements: readonly Requirement[]
 ): { readonly ignore: boolean } {
-  if (requirements.includes("TRIES=all") && !TRIES_ALL) return { ignore: true };
+  if (requirements.includes("TRIES=all") && SKIPS_SLOW_TESTS) {
+    report("TRIES=all");
+    return { ignore: true };
+  }
   const missing = requirements
-    .filter((requirement) => requirement !== "TRIES=all")
+    .filter((requirement) =>
+      requirement !== "TRIES=all" && requirement !== false
+    )
     .find((tool) => !isAvailable(tool));
   if (missing === undefined) return { ignore: false };
-  const variable = "REQUIRE_TOOLS";
-  if (isGranted({ name: "env", variable }) && Deno.env.get(variable) === "1") {
+  if (readVariable("REQUIRE_TOOLS") === "1") {
     throw new Error(
       `A test needs ${missing}, and REQUIRE_TOOLS=1 forbids skipping it. ` +
         "See .ci/install_tools.",
     );
   }
-  if (!reported.has(missing)) {
-    const advice = missing === "permissions" ? " Pass -A to run them." : "";
-    console.warn(`Skipping the tests that need ${missing}.${advice}`);
-    reported.add(missing);
-  }
+  report(missing);
   return { ignore: true };
+}
+
+/** Names an unmet requirement once, to the runner or else to the user. */
+function report(unmet: Requirement): void {
+  if (reported.has(unmet)) return;
+  reported.add(unmet);
+  const file = readVariable(UNMET_FILE_VARIABLE);
+  if (file) return Deno.writeTextFileSync(file, `${unmet}\n`, { append: true });
+  const advice = unmet === "permissions" ? " Pass -A to run them." : "";
+  console.warn(`Skipping the tests that need ${unmet}.${advice}`);
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { folderWith } from "../system/files.ts";
+import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
 const MODULE = import.meta.resolve("../system/requirements.ts");
 
@@ -12,9 +13,10 @@ function probe(
   using folder = folderWith(files);
   const code = `import { needs } from ${JSON.stringify(MODULE)};
     console.log(needs("go").ignore ? "ignored" : "runs");`;
-  return spawnSync(Deno.execPath(), ["eval", "--no-config", code], {
+  return spawnSync(Deno.execPath(), ["eval", code], {
     env: {
       ...Deno.env.toObject(),
+      [UNMET_FILE_VARIABLE]: "",
       PATH: folder.path,
       REQUIRE_TOOLS: isRequired ? "1" : "",
     },

@@ -96,5 +96,5 @@ testPage(
     assert.equal(await popup.title(), "Open");
     await popup.close();
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

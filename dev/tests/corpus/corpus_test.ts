@@ -9,7 +9,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import { formats, models } from "@glomers/checkers";
 import { findingsIn, verifyOutcome } from "../evidence/outcome.ts";
 import { formatProblem } from "@glomers/test-support/evidence";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { type Case, cases, historyCases } from "./cases.ts";
 import { extract, withoutProse } from "./extract.ts";
 import {
@@ -51,7 +51,7 @@ async function summarize(members: readonly Case[]): Promise<Summary[]> {
 }
 
 for (const [group, members] of groups) {
-  const options = { ignore: !TRIES_ALL && SLOW_GROUPS.includes(group) };
+  const options = needs(SLOW_GROUPS.includes(group) && "TRIES=all");
   let cached: Promise<Summary[]> | undefined;
   const summaries = (): Promise<Summary[]> => cached ??= summarize(members);
 

@@ -7,13 +7,13 @@ import ts from "typescript";
 import * as library from "@glomers/checkers";
 import { type History } from "@glomers/checkers/history";
 import { toEdn } from "@glomers/store";
-import { modulesBelow, needs } from "@glomers/test-support/system";
+import { modulesBelow } from "@glomers/test-support/system";
 import { brokenLinks } from "../links.ts";
 import { Installed } from "./npm.ts";
 import { show, testPage } from "@glomers/test-support/browser";
 import { trial } from "./trial.js";
 import { runDatabase } from "@glomers/checkers/oracles";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -106,9 +106,7 @@ function testPackage(name: string, perform: () => Promise<void>): void {
 
 Deno.test(
   "package: the trial covers valid and invalid histories of each model",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const lines = await inDeno();
     const verdict = (name: string, model?: string) =>
@@ -309,7 +307,7 @@ testPage(
     assert.deepEqual(text?.split("\n"), await inDeno());
     assert.deepEqual(problems, []);
   },
-  { isForCi: true, tools: ["node", "npm"] },
+  needs("node", "npm", "TRIES=all"),
 );
 
 testPage(
@@ -333,5 +331,5 @@ testPage(
     await page.waitForFunction('document.querySelector("pre").textContent');
     assert.match(`${await page.textContent("pre")}`, /^false\nG/);
   },
-  { isForCi: true, tools: ["npm"] },
+  needs("npm", "TRIES=all"),
 );

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { needs } from "@glomers/test-support/system";
 import { brokenLinks } from "../links.ts";
+import { needs } from "@glomers/test-support";
 
 function packedFiles(): string[] {
   const output = execFileSync(

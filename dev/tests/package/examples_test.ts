@@ -7,8 +7,8 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { readManifest } from "../../package/manifest.ts";
 import { codeOf } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { needs, sized } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const path = (file: string) => fileURLToPath(new URL(file, root));
@@ -190,51 +190,53 @@ Deno.test("examples: a symbol without an example is detected", () => {
   );
 });
 
-Deno.test("examples: each example is formatted, compiles and runs", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const examples = examplesOf(await documentation());
-  for (const page of ["library", "histories", "extending"]) {
-    const name = `docs/${page}.md`;
-    examples.set(name, codeIn(Deno.readTextFileSync(path(name))));
-  }
-  const folder = await Deno.makeTempDir();
-  try {
-    const names: string[] = [];
-    const write = (name: string, code: string) =>
-      Deno.writeTextFile(`${folder}/${name}`, code);
-    for (const [symbol, codes] of examples) {
-      for (const code of codes) {
-        const name = `${names.length}_${symbol.replaceAll(/\W/g, "_")}.ts`;
-        await write(name, code);
-        names.push(name);
-      }
+Deno.test(
+  "examples: each example is formatted, compiles and runs",
+  needs("TRIES=all"),
+  async () => {
+    const examples = examplesOf(await documentation());
+    for (const page of ["library", "histories", "extending"]) {
+      const name = `docs/${page}.md`;
+      examples.set(name, codeIn(Deno.readTextFileSync(path(name))));
     }
-    const formatted = await deno("fmt", "--check", folder);
-    assert.ok(formatted.success, formatted.text);
-    // Other examples import these files by name.
-    const node = "max_register_node.ts";
-    await write(node, codeOf("docs/extending.md", node));
-    await write("watch.ts", codeOf("docs/library.md", "watch.ts"));
-    const all = `${folder}/all_test.ts`;
-    const imports = names.map((name) =>
-      `await import("./${name}").catch((error) =>
+    const folder = await Deno.makeTempDir();
+    try {
+      const names: string[] = [];
+      const write = (name: string, code: string) =>
+        Deno.writeTextFile(`${folder}/${name}`, code);
+      for (const [symbol, codes] of examples) {
+        for (const code of codes) {
+          const name = `${names.length}_${symbol.replaceAll(/\W/g, "_")}.ts`;
+          await write(name, code);
+          names.push(name);
+        }
+      }
+      const formatted = await deno("fmt", "--check", folder);
+      assert.ok(formatted.success, formatted.text);
+      // Other examples import these files by name.
+      const node = "max_register_node.ts";
+      await write(node, codeOf("docs/extending.md", node));
+      await write("watch.ts", codeOf("docs/library.md", "watch.ts"));
+      const all = `${folder}/all_test.ts`;
+      const imports = names.map((name) =>
+        `await import("./${name}").catch((error) =>
         Deno.test("${name}", () => Promise.reject(error)));`
-    );
-    await Deno.writeTextFile(all, imports.join("\n"));
-    const { success, text } = await deno(
-      "test",
-      "--quiet",
-      "--allow-all",
-      "--cached-only",
-      ...LOCK_FLAGS,
-      "--config",
-      path("deno.json"),
-      all,
-      ...TRIES_ALL ? [] : ["--no-check"],
-    );
-    assert.ok(success, text);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+      );
+      await Deno.writeTextFile(all, imports.join("\n"));
+      const { success, text } = await deno(
+        "test",
+        "--quiet",
+        "--allow-all",
+        "--cached-only",
+        ...LOCK_FLAGS,
+        "--config",
+        path("deno.json"),
+        all,
+        ...sized({ quick: ["--no-check"], full: [] }),
+      );
+      assert.ok(success, text);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);

@@ -10,10 +10,11 @@ import { compareInstallations } from "./command_lines.ts";
 import { DENO_CACHE, UserProjects } from "./user_project.ts";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
-import { codeOf, needs } from "@glomers/test-support/system";
+import { codeOf } from "@glomers/test-support/system";
 import { escapeInlineScript, runDeno } from "@glomers/bundles";
 import { linesOf } from "@glomers/common";
 import manifest from "../../../package.json" with { type: "json" };
+import { needs } from "@glomers/test-support";
 
 // cspell:ignore bnonlinearizable
 
@@ -391,7 +392,7 @@ testPage("glomers: the checkers can be bundled for a browser", async () => {
   await using shown = await show(`${there.folder}/index.html`);
   await shown.page.waitForFunction('document.title === "false"');
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true, tools: ["node", "npm"] });
+}, needs("node", "npm", "TRIES=all"));
 
 testPage("glomers: the archive's lab plays a run in a browser", async () => {
   const there = await projects.fromArchive();
@@ -423,7 +424,7 @@ testPage("glomers: the archive's lab plays a run in a browser", async () => {
   );
   assert.equal(code, 0, err);
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true, tools: ["npm", "unzip"] });
+}, needs("npm", "unzip", "TRIES=all"));
 
 testPackage("a dry run of deno publish succeeds", async () => {
   const there = await projects.fromArchive();

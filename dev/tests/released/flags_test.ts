@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { flagsIn, outputOf } from "./flags.ts";
 import { RELEASES } from "@glomers/solutions/releases";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** The commands that are tested by default. Each test starts a process. */
 const MAIN_COMMANDS = ["test", "simulate", "check"];
@@ -23,16 +23,18 @@ const released = RELEASES.flatMap((commit) =>
 for (
   const [command, releases] of Map.groupBy(released, ({ command }) => command)
 ) {
-  Deno.test(`released: the command ${command} keeps its flags`, {
-    ignore: !TRIES_ALL && !MAIN_COMMANDS.includes(command),
-  }, () => {
-    const current = flagsIn(outputOf(command, "--help"));
-    const gone = releases.flatMap(({ commit, flags }) =>
-      flags.filter((flag) => !current.includes(flag))
-        .map((flag) => `${flag} of ${commit}`)
-    );
-    assert.deepEqual(gone, []);
-  });
+  Deno.test(
+    `released: the command ${command} keeps its flags`,
+    needs(!MAIN_COMMANDS.includes(command) && "TRIES=all"),
+    () => {
+      const current = flagsIn(outputOf(command, "--help"));
+      const gone = releases.flatMap(({ commit, flags }) =>
+        flags.filter((flag) => !current.includes(flag))
+          .map((flag) => `${flag} of ${commit}`)
+      );
+      assert.deepEqual(gone, []);
+    },
+  );
 }
 
 Deno.test("released: a flag that the help only mentions does not count", () => {

@@ -1,6 +1,5 @@
 /** Tests how `deno task compare` judges the answers of several versions. */
 import assert from "node:assert/strict";
-import { TRIES_ALL } from "@glomers/test-support";
 import {
   type AcceptedLoss,
   type Answer,
@@ -9,6 +8,7 @@ import {
 } from "../../tools/compare/differences.ts";
 import { generateLog, type Log } from "../../tools/compare/logs.ts";
 import { root } from "../../tools/mutants/planting.ts";
+import { needs } from "@glomers/test-support";
 
 const log: Log = { ...generateLog("ci/1"), truth: "invalid" };
 
@@ -63,7 +63,7 @@ Deno.test("compare: the name of a log determines it", () => {
 
 Deno.test(
   "compare: the split brain that abb4aac6 left undecided fails the task",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   async () => {
     const { code, stdout } = await new Deno.Command(Deno.execPath(), {
       args: [

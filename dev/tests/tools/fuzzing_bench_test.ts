@@ -3,13 +3,13 @@ import { pathToFileURL } from "node:url";
 import { parseFaultScript } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
-import { TRIES_ALL } from "@glomers/test-support";
 import { heldOutProtocols } from "../../bench/fuzzing/held_out.ts";
 import { programFlags } from "../../bench/fuzzing/protocols.ts";
 import {
   type BugSamples,
   summarizeRates,
 } from "../../bench/fuzzing/rate_summary.ts";
+import { needs } from "@glomers/test-support";
 
 /** Returns searches of one second each, from their numbers of failures. */
 function bug(name: string, ours: number[], theirs: number[]): BugSamples {
@@ -42,9 +42,7 @@ Deno.test("fuzzing rates: most seeds must find a bug, and one-sided bugs are lis
 for (const protocol of heldOutProtocols) {
   Deno.test(
     `held-out bugs: each script fails ${protocol.name} only with its bug`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     async () => {
       for (
         const [name, trigger] of Object.entries(protocol.triggers)

@@ -5,7 +5,7 @@ import { checkerBugs } from "../../tools/mutants/checkers.ts";
 import { allMutants, mutants } from "../../tools/mutants/list.ts";
 import { mutate, ProjectCopy } from "../../tools/mutants/planting.ts";
 import { huntWithTests } from "../../tools/mutants/run_tests.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -36,59 +36,67 @@ Deno.test("mutants: a replacement that matches twice is an error", () => {
   );
 });
 
-Deno.test("mutants: a bug is caught by a run that passes without it", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const { seeds, verdict, falseAlarms } = await huntInCopy(
-    named("ids-without-node"),
-    20,
-  );
-  assert.equal(falseAlarms, 0);
-  assert.deepEqual(verdict?.kinds, ["duplicated"]);
-  assert.ok(seeds <= 20);
-});
+Deno.test(
+  "mutants: a bug is caught by a run that passes without it",
+  needs("TRIES=all"),
+  async () => {
+    const { seeds, verdict, falseAlarms } = await huntInCopy(
+      named("ids-without-node"),
+      20,
+    );
+    assert.equal(falseAlarms, 0);
+    assert.deepEqual(verdict?.kinds, ["duplicated"]);
+    assert.ok(seeds <= 20);
+  },
+);
 
-Deno.test("mutants: a harmless change is not caught", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const harmless = {
-    ...named("ids-without-node"),
-    from: "let count = 0;",
-    to: "let count = 1;",
-  };
-  const { seeds, verdict } = await huntInCopy(harmless, 2);
-  assert.equal(verdict, undefined);
-  assert.equal(seeds, 2);
-});
+Deno.test(
+  "mutants: a harmless change is not caught",
+  needs("TRIES=all"),
+  async () => {
+    const harmless = {
+      ...named("ids-without-node"),
+      from: "let count = 0;",
+      to: "let count = 1;",
+    };
+    const { seeds, verdict } = await huntInCopy(harmless, 2);
+    assert.equal(verdict, undefined);
+    assert.equal(seeds, 2);
+  },
+);
 
-Deno.test("mutants: a bug in the library is caught by running a solution", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const { verdict, falseAlarms } = await huntInCopy(
-    named("lib-cas-writes"),
-    20,
-  );
-  assert.equal(falseAlarms, 0);
-  assert.equal(verdict?.valid, false);
-});
+Deno.test(
+  "mutants: a bug in the library is caught by running a solution",
+  needs("TRIES=all"),
+  async () => {
+    const { verdict, falseAlarms } = await huntInCopy(
+      named("lib-cas-writes"),
+      20,
+    );
+    assert.equal(falseAlarms, 0);
+    assert.equal(verdict?.valid, false);
+  },
+);
 
-Deno.test("mutants: only a failing test catches a bug in a checker", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const mutant = checkerBugs.find(({ name }) =>
-    name === "check-queue-loses-one"
-  );
-  assert.ok(mutant);
-  const caught = await huntWithTests(mutant);
-  assert.notEqual(caught.failedTest, undefined);
-  assert.equal(caught.falseAlarms, 0);
-  const harmless = await huntWithTests({ ...mutant, to: mutant.from });
-  assert.equal(harmless.failedTest, undefined);
-  await assert.rejects(
-    huntWithTests({ ...mutant, to: ")" }),
-    /_test\.ts/,
-  );
-});
+Deno.test(
+  "mutants: only a failing test catches a bug in a checker",
+  needs("TRIES=all"),
+  async () => {
+    const mutant = checkerBugs.find(({ name }) =>
+      name === "check-queue-loses-one"
+    );
+    assert.ok(mutant);
+    const caught = await huntWithTests(mutant);
+    assert.notEqual(caught.failedTest, undefined);
+    assert.equal(caught.falseAlarms, 0);
+    const harmless = await huntWithTests({ ...mutant, to: mutant.from });
+    assert.equal(harmless.failedTest, undefined);
+    await assert.rejects(
+      huntWithTests({ ...mutant, to: ")" }),
+      /_test\.ts/,
+    );
+  },
+);
 
 Deno.test("mutants: docs/data/mutants.md has exactly one entry for each mutant", () => {
   const page = Deno.readTextFileSync(new URL("docs/data/mutants.md", root));

@@ -13,7 +13,7 @@ import { mutate } from "../../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
 import { play, runOf } from "@glomers/test-support/scenarios";
 import { kindsOf } from "@glomers/cluster";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -266,25 +266,29 @@ async function detect(
 }
 
 for (const bug of subtleRaftBugs) {
-  Deno.test(`raft: a bug is detected when ${bug.bug}`, {
-    ignore: !TRIES_ALL,
-  }, async () => {
-    assert.notEqual(await detect(detectors[bug.name], bug), undefined);
-  });
+  Deno.test(
+    `raft: a bug is detected when ${bug.bug}`,
+    needs("TRIES=all"),
+    async () => {
+      assert.notEqual(await detect(detectors[bug.name], bug), undefined);
+    },
+  );
 }
 
-Deno.test("raft: the detectors report nothing for the correct implementation", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const scenarios = [
-    askedTwice,
-    changedEarly,
-    changedTwice,
-    changedLate,
-    restarted,
-  ];
-  const traces = ["raft_figure8.txt", "raft_members.txt"].map(compareTrace);
-  for (const detector of [...scenarios, ...traces]) {
-    assert.equal(await detect(detector), undefined);
-  }
-});
+Deno.test(
+  "raft: the detectors report nothing for the correct implementation",
+  needs("TRIES=all"),
+  async () => {
+    const scenarios = [
+      askedTwice,
+      changedEarly,
+      changedTwice,
+      changedLate,
+      restarted,
+    ];
+    const traces = ["raft_figure8.txt", "raft_members.txt"].map(compareTrace);
+    for (const detector of [...scenarios, ...traces]) {
+      assert.equal(await detect(detector), undefined);
+    }
+  },
+);

@@ -6,7 +6,7 @@ import {
 } from "../../bench/peers/inputs/revisions.ts";
 import revisions from "../../bench/peers/revision_model.ts";
 import { checkLinearizability } from "@glomers/checkers/workloads";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** Checks a history, and counts the calls of the model's `step`. */
 function check(input: Input) {
@@ -28,9 +28,7 @@ const history = (indeterminate: number, seed: string) =>
 
 Deno.test(
   "custom models: unfinished writes need few steps in a valid history",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () => {
     for (const seed of ["x", "y", "z"]) {
       const { valid, steps } = check(history(0.085, seed));
@@ -40,10 +38,12 @@ Deno.test(
   },
 );
 
-Deno.test("custom models: a violation is found and explained in few steps", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
-  assert.equal(valid, false);
-  assert.ok(steps < 50_000, `${steps} steps`);
-});
+Deno.test(
+  "custom models: a violation is found and explained in few steps",
+  needs("TRIES=all"),
+  () => {
+    const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
+    assert.equal(valid, false);
+    assert.ok(steps < 50_000, `${steps} steps`);
+  },
+);

@@ -7,7 +7,7 @@ import {
   normalized,
   rejection,
 } from "@glomers/test-support/system";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import {
   parseSoakOptions,
   soak,
@@ -33,21 +33,23 @@ function soakAll(options: Partial<SoakOptions>) {
   );
 }
 
-Deno.test("merge: four shards of a soak print the same as an unsharded soak", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using temporary = folderWith({});
-  const folder = temporary.path;
-  const whole = await soakAll({});
-  assert.equal(whole.code, 1);
-  for (let index = 1; index <= 4; index++) {
-    await soakAll({
-      shard: { index, count: 4 },
-      results: folder,
-    });
-  }
-  assert.deepEqual(await printedSearch(() => merge([folder])), whole);
-});
+Deno.test(
+  "merge: four shards of a soak print the same as an unsharded soak",
+  needs("TRIES=all"),
+  async () => {
+    using temporary = folderWith({});
+    const folder = temporary.path;
+    const whole = await soakAll({});
+    assert.equal(whole.code, 1);
+    for (let index = 1; index <= 4; index++) {
+      await soakAll({
+        shard: { index, count: 4 },
+        results: folder,
+      });
+    }
+    assert.deepEqual(await printedSearch(() => merge([folder])), whole);
+  },
+);
 
 Deno.test("merge: missing, duplicate and mismatched shards are rejected", async () => {
   using temporary = folderWith({});

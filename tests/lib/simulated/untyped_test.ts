@@ -5,8 +5,7 @@
 import assert from "node:assert/strict";
 import { json, message } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
-import { loadWording } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const library = new URL("../../../lib/maelstrom.ts", import.meta.url).href;
 const input = [

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
 import { fileURLToPath } from "node:url";
-import { assertMentions, loadWording } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -14,8 +14,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { harness, INIT } from "../../support/harness.ts";
 
 // cspell:ignore ehco wiat żółw
@@ -89,16 +88,18 @@ Deno.test(
   },
 );
 
-Deno.test("lib: a handler that waits forever does not prevent the exit", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const { code, bodies } = await withInit(
-    request({ type: "insist" }),
-    request({ type: "slow" }),
-  );
-  assert.equal(code, 0);
-  assert.ok(bodies.some(({ type }) => type === "slow_ok"));
-});
+Deno.test(
+  "lib: a handler that waits forever does not prevent the exit",
+  needs("TRIES=all"),
+  async () => {
+    const { code, bodies } = await withInit(
+      request({ type: "insist" }),
+      request({ type: "slow" }),
+    );
+    assert.equal(code, 0);
+    assert.ok(bodies.some(({ type }) => type === "slow_ok"));
+  },
+);
 
 Deno.test(
   "lib: a burst of messages arrives complete and in order",

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const echo = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 

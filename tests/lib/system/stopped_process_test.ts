@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/common";
-import { assertMentions } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 

@@ -3,7 +3,7 @@
  * the right line, and that it accepts harmless code.
  */
 import assert from "node:assert/strict";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** The size of a message, without the source excerpt that follows it. */
 interface Size {
@@ -158,21 +158,23 @@ function checkExamples(): Diagnostic[] {
   }
 }
 
-Deno.test("type errors are short and on the right line", {
-  ignore: !TRIES_ALL,
-}, async (t) => {
-  const diagnostics = checkExamples();
-  for (const example of examples) {
-    await t.step(example.name, () => {
-      const errors = diagnostics.filter((error) => error.example === example);
-      if (example.mentions === undefined) return assert.deepEqual(errors, []);
-      assert.equal(errors.length, 1);
-      const [{ message, sourceLine }] = errors;
-      const { limit = SHORT } = example;
-      assert.match(sourceLine, /\/\/ here$/);
-      assert.ok(message.includes(example.mentions), message);
-      assert.ok(message.split("\n").length <= limit.lines, message);
-      assert.ok(message.length <= limit.characters, message);
-    });
-  }
-});
+Deno.test(
+  "type errors are short and on the right line",
+  needs("TRIES=all"),
+  async (t) => {
+    const diagnostics = checkExamples();
+    for (const example of examples) {
+      await t.step(example.name, () => {
+        const errors = diagnostics.filter((error) => error.example === example);
+        if (example.mentions === undefined) return assert.deepEqual(errors, []);
+        assert.equal(errors.length, 1);
+        const [{ message, sourceLine }] = errors;
+        const { limit = SHORT } = example;
+        assert.match(sourceLine, /\/\/ here$/);
+        assert.ok(message.includes(example.mentions), message);
+        assert.ok(message.split("\n").length <= limit.lines, message);
+        assert.ok(message.length <= limit.characters, message);
+      });
+    }
+  },
+);

@@ -4,7 +4,7 @@ import { MIN_AGE, type Recipe, runDeno } from "../build.ts";
 import { cachedBundle, OLD_BUILDS } from "../cache.ts";
 import { findBundle, type Manifest } from "../manifest.ts";
 import { folderWith } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** A small project with a cache. */
 class Project implements Disposable {
@@ -79,84 +79,89 @@ const damages: Readonly<Record<string, Change>> = {
   "an upgrade of Deno": (project) => project.editManifest({ deno: "2.0.0" }),
 };
 
-Deno.test("the cache returns only current bundles", {
-  ignore: !TRIES_ALL,
-}, async (test) => {
-  using stack = new DisposableStack();
-  const changes = Object.entries({ ...edits, ...damages }).map((
-    [name, change],
-  ) => ({ name, change, project: stack.use(new Project()) }));
-  const [steady, broken] = [1, 2].map(() => stack.use(new Project()));
-  broken.write("lib/one.ts", "export const = ;");
-  await new Promise((resolve) => setTimeout(resolve, MIN_AGE + 50));
+Deno.test(
+  "the cache returns only current bundles",
+  needs("TRIES=all"),
+  async (test) => {
+    using stack = new DisposableStack();
+    const changes = Object.entries({ ...edits, ...damages }).map((
+      [name, change],
+    ) => ({ name, change, project: stack.use(new Project()) }));
+    const [steady, broken] = [1, 2].map(() => stack.use(new Project()));
+    broken.write("lib/one.ts", "export const = ;");
+    await new Promise((resolve) => setTimeout(resolve, MIN_AGE + 50));
 
-  for (const { name, change, project } of changes) {
-    await test.step(`the bundle is rebuilt after ${name}`, () => {
-      const before = project.script();
-      assert.equal(project.script(), before);
-      change(project, before);
-      const after = project.script();
-      assert.notEqual(after, before);
-      assert.match(Deno.readTextFileSync(after), name in edits ? /222/ : /111/);
+    for (const { name, change, project } of changes) {
+      await test.step(`the bundle is rebuilt after ${name}`, () => {
+        const before = project.script();
+        assert.equal(project.script(), before);
+        change(project, before);
+        const after = project.script();
+        assert.notEqual(after, before);
+        assert.match(
+          Deno.readTextFileSync(after),
+          name in edits ? /222/ : /111/,
+        );
+      });
+    }
+
+    await test.step("files that the bundler does not read have no effect", () => {
+      const before = steady.script();
+      steady.write("lib/two.ts", "");
+      Deno.symlinkSync("missing", `${steady.root}lib/dangling.ts`);
+      assert.equal(steady.script(), before);
     });
-  }
 
-  await test.step("files that the bundler does not read have no effect", () => {
-    const before = steady.script();
-    steady.write("lib/two.ts", "");
-    Deno.symlinkSync("missing", `${steady.root}lib/dangling.ts`);
-    assert.equal(steady.script(), before);
-  });
+    await test.step("the first writable folder is used", () => {
+      const folders = ["/dev/null/cache", `${steady.root}other`];
+      assert.ok(steady.script(folders).startsWith(folders[1]));
+      assert.equal(cachedBundle(steady.recipe, [folders[0]]), undefined);
+    });
 
-  await test.step("the first writable folder is used", () => {
-    const folders = ["/dev/null/cache", `${steady.root}other`];
-    assert.ok(steady.script(folders).startsWith(folders[1]));
-    assert.equal(cachedBundle(steady.recipe, [folders[0]]), undefined);
-  });
+    await test.step("a copy does not use the bundle of the original", () => {
+      assert.equal(findBundle(broken.recipe, [steady.cache]), undefined);
+    });
 
-  await test.step("a copy does not use the bundle of the original", () => {
-    assert.equal(findBundle(broken.recipe, [steady.cache]), undefined);
-  });
+    await test.step("a failure is remembered only for the retry delay", () => {
+      const recipe = { ...broken.recipe, retryDelay: 3_600_000 };
+      assert.ok(cachedBundle(recipe, [broken.cache])?.failure);
+      assert.ok(findBundle(recipe, [broken.cache])?.failure);
+      assert.equal(findBundle(broken.recipe, [broken.cache]), undefined);
+      broken.editManifest({ time: Date.now() - recipe.retryDelay });
+      assert.equal(findBundle(recipe, [broken.cache]), undefined);
+    });
 
-  await test.step("a failure is remembered only for the retry delay", () => {
-    const recipe = { ...broken.recipe, retryDelay: 3_600_000 };
-    assert.ok(cachedBundle(recipe, [broken.cache])?.failure);
-    assert.ok(findBundle(recipe, [broken.cache])?.failure);
-    assert.equal(findBundle(broken.recipe, [broken.cache]), undefined);
-    broken.editManifest({ time: Date.now() - recipe.retryDelay });
-    assert.equal(findBundle(recipe, [broken.cache]), undefined);
-  });
+    await test.step("a failure to write is not remembered", () => {
+      const folder = `${steady.root}full`;
+      const recipe: Recipe = {
+        ...steady.recipe,
+        retryDelay: 3_600_000,
+        configure() {
+          throw new Error("File too large (os error 27)");
+        },
+      };
+      assert.equal(cachedBundle(recipe, [folder]), undefined);
+      assert.deepEqual(
+        Array.from(Deno.readDirSync(folder), ({ name }) => name),
+        ["page.json.lock"],
+      );
+    });
 
-  await test.step("a failure to write is not remembered", () => {
-    const folder = `${steady.root}full`;
-    const recipe: Recipe = {
-      ...steady.recipe,
-      retryDelay: 3_600_000,
-      configure() {
-        throw new Error("File too large (os error 27)");
-      },
-    };
-    assert.equal(cachedBundle(recipe, [folder]), undefined);
-    assert.deepEqual(
-      Array.from(Deno.readDirSync(folder), ({ name }) => name),
-      ["page.json.lock"],
-    );
-  });
-
-  await test.step("a bundle is not reused if a source changed during its build", () => {
-    const folders = [`${steady.root}raced`];
-    const manifest = cachedBundle({
-      ...steady.recipe,
-      write(folder, flags) {
-        const script = steady.recipe.write(folder, flags);
-        steady.write("lib/one.ts", "export const value = 222;");
-        return script;
-      },
-    }, folders);
-    assert.ok(manifest?.script);
-    assert.equal(findBundle(steady.recipe, folders), undefined);
-  });
-});
+    await test.step("a bundle is not reused if a source changed during its build", () => {
+      const folders = [`${steady.root}raced`];
+      const manifest = cachedBundle({
+        ...steady.recipe,
+        write(folder, flags) {
+          const script = steady.recipe.write(folder, flags);
+          steady.write("lib/one.ts", "export const value = 222;");
+          return script;
+        },
+      }, folders);
+      assert.ok(manifest?.script);
+      assert.equal(findBundle(steady.recipe, folders), undefined);
+    });
+  },
+);
 
 Deno.test("the cache deletes old builds", () => {
   using project = new Project();

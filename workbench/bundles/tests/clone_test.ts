@@ -1,7 +1,7 @@
 /** Damages and edits a copy of the project, and checks a history with it. */
 import assert from "node:assert/strict";
 import { folderWith, shell } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const HISTORY = `process,type,f,value
 0,invoke,write,1
@@ -32,44 +32,48 @@ const changes: Readonly<Record<string, string>> = {
     `echo 'console.debug("EDITED");' >>lib/protocol/json.ts`,
 };
 
-Deno.test("the cache never changes the result of check", {
-  ignore: !TRIES_ALL,
-}, async (test) => {
-  using folder = folderWith({ "history.csv": HISTORY });
-  assert.deepEqual(await shell(COPY, folder.path), { code: 0, text: "" });
-  for (const [name, change] of Object.entries(changes)) {
-    await test.step(`the report is complete after ${name}`, async () => {
-      const { code, text } = await shell(
-        `rm -rf store; (cd clone; ${change})
+Deno.test(
+  "the cache never changes the result of check",
+  needs("TRIES=all"),
+  async (test) => {
+    using folder = folderWith({ "history.csv": HISTORY });
+    assert.deepEqual(await shell(COPY, folder.path), { code: 0, text: "" });
+    for (const [name, change] of Object.entries(changes)) {
+      await test.step(`the report is complete after ${name}`, async () => {
+        const { code, text } = await shell(
+          `rm -rf store; (cd clone; ${change})
         export XDG_CACHE_HOME="$PWD/cache"
         clone/run.sh check history.csv --model register`,
-        folder.path,
-      );
-      assert.equal(code, 1, text);
-      const report = Deno.readTextFileSync(
-        `${folder.path}/store/latest/report.html`,
-      );
-      assert.ok(report.includes("Packages in this file"), text);
-      assert.equal(report.includes("EDITED"), change.includes("EDITED"));
-    });
-  }
-});
+          folder.path,
+        );
+        assert.equal(code, 1, text);
+        const report = Deno.readTextFileSync(
+          `${folder.path}/store/latest/report.html`,
+        );
+        assert.ok(report.includes("Packages in this file"), text);
+        assert.equal(report.includes("EDITED"), change.includes("EDITED"));
+      });
+    }
+  },
+);
 
-Deno.test("simulate works from source with an empty package cache", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({});
-  const { code, text } = await shell(
-    `project=$(dirname "$GLOMERS")
+Deno.test(
+  "simulate works from source with an empty package cache",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    const { code, text } = await shell(
+      `project=$(dirname "$GLOMERS")
     export DENO_DIR="$PWD/cache" GLOMERS_NO_BUNDLE=1
     "$project/run.sh" simulate -w echo --program "$project/echo.ts" \\
       --seeds 1 &&
     ls cache/npm/*`,
-    folder.path,
-  );
-  assert.equal(code, 0, text);
-  assert.match(text, /^acorn$/m);
-  // The sandbox cannot download the compiler when a program needs it.
-  assert.match(text, /^typescript$/m);
-  assert.doesNotMatch(text, /^playwright-core$/m);
-});
+      folder.path,
+    );
+    assert.equal(code, 0, text);
+    assert.match(text, /^acorn$/m);
+    // The sandbox cannot download the compiler when a program needs it.
+    assert.match(text, /^typescript$/m);
+    assert.doesNotMatch(text, /^playwright-core$/m);
+  },
+);

@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
 import { checkInit } from "../commands/compile.ts";
-import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { needs } from "@glomers/test-support";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
@@ -45,17 +45,19 @@ async function compileInto(folder: string, denort: string) {
   return { code, errors: new TextDecoder().decode(stderr), files };
 }
 
-Deno.test("compile: a wrong DENORT_BIN is reported and leaves no executable", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withFolder(async (folder) => {
-    for (const denort of [Deno.execPath(), join(folder, "missing")]) {
-      const { code, errors, files } = await compileInto(folder, denort);
-      assert.equal(code, 2);
-      assert.ok(errors.includes(`DENORT_BIN is set to ${denort}.`), errors);
-      assert.deepEqual(files, []);
-    }
-  }));
+Deno.test(
+  "compile: a wrong DENORT_BIN is reported and leaves no executable",
+  needs("TRIES=all"),
+  () =>
+    withFolder(async (folder) => {
+      for (const denort of [Deno.execPath(), join(folder, "missing")]) {
+        const { code, errors, files } = await compileInto(folder, denort);
+        assert.equal(code, 2);
+        assert.ok(errors.includes(`DENORT_BIN is set to ${denort}.`), errors);
+        assert.deepEqual(files, []);
+      }
+    }),
+);
 
 Deno.test("compile: executables that answer init are kept, with their shebang's permissions", () =>
   withFolder(async (folder) => {
@@ -97,23 +99,28 @@ Deno.test("compile: an executable that exits, hangs or prints something else fai
     assert.match(`${await checkInit(join(folder, "missing"))}`, /started/);
   }));
 
-Deno.test("compile: README's command embeds only the solution and lib/", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withFolder(async (folder) => {
-    const readme = await Deno.readTextFile(join(ROOT, "README.md"));
-    const [command] = /(?<=^deno )compile .*?\.ts/m.exec(readme) ??
-      assert.fail("README.md has no deno compile command");
-    const args = command.split(" ");
-    const outputIndex = args.indexOf("--output") + 1;
-    const output = join(folder, args[outputIndex]);
-    const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: args.with(outputIndex, output),
-      cwd: ROOT,
-      env: { DENORT_BIN: Deno.execPath(), NO_COLOR: "1" },
-    }).output();
-    const report = new TextDecoder().decode(stderr);
-    assert.ok(success, report);
-    const embedded = [...report.matchAll(/^[├└]\S+ ([^\s/]+)/gm)];
-    assert.deepEqual(embedded.map(([, name]) => name), ["broadcast.ts", "lib"]);
-  }));
+Deno.test(
+  "compile: README's command embeds only the solution and lib/",
+  needs("TRIES=all"),
+  () =>
+    withFolder(async (folder) => {
+      const readme = await Deno.readTextFile(join(ROOT, "README.md"));
+      const [command] = /(?<=^deno )compile .*?\.ts/m.exec(readme) ??
+        assert.fail("README.md has no deno compile command");
+      const args = command.split(" ");
+      const outputIndex = args.indexOf("--output") + 1;
+      const output = join(folder, args[outputIndex]);
+      const { success, stderr } = await new Deno.Command(Deno.execPath(), {
+        args: args.with(outputIndex, output),
+        cwd: ROOT,
+        env: { DENORT_BIN: Deno.execPath(), NO_COLOR: "1" },
+      }).output();
+      const report = new TextDecoder().decode(stderr);
+      assert.ok(success, report);
+      const embedded = [...report.matchAll(/^[├└]\S+ ([^\s/]+)/gm)];
+      assert.deepEqual(embedded.map(([, name]) => name), [
+        "broadcast.ts",
+        "lib",
+      ]);
+    }),
+);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 // cspell:ignore simu broa parti pyth aecho zpty zmodload bindkey norc
 

@@ -1,6 +1,6 @@
 /** Tests `test` with nodes that declare an external server. */
 import assert from "node:assert/strict";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { RUN_SH, withStore } from "@glomers/test-support/system";
 
 const LIBRARY = import.meta.resolve("../../../lib/maelstrom.ts");
@@ -53,9 +53,7 @@ async function outputOf(flags: string, expected: number): Promise<string> {
 
 Deno.test(
   "external server: idle partitions are noted, and simulation is not suggested",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const output = await outputOf("-w echo --nemesis partition", 0);
     assertMentions(output, "affected no message");
@@ -71,12 +69,14 @@ Deno.test("external server: a failure shows the levels and the nearby faults", a
   assertMentions(output, "isolation level", "Fault event", "-storm");
 });
 
-Deno.test("external server: a fault that throws gives no verdict", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const output = await outputOf("-w echo --nemesis ./throws.ts", 2);
-  assertMentions(output, "throws.ts", "no such container");
-});
+Deno.test(
+  "external server: a fault that throws gives no verdict",
+  needs("TRIES=all"),
+  async () => {
+    const output = await outputOf("-w echo --nemesis ./throws.ts", 2);
+    assertMentions(output, "throws.ts", "no such container");
+  },
+);
 
 Deno.test("external server: a password on the command line is refused", async () => {
   const output = await outputOf(

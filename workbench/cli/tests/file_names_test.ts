@@ -7,7 +7,8 @@ import { buildProgram } from "../build/build_program.ts";
 import { asCommandWord } from "../dispatch/invocation.ts";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
-import { AWKWARD_NAMES, folderWith, needs } from "@glomers/test-support/system";
+import { AWKWARD_NAMES, folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 // cspell:ignore nöde
 

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { linesOf } from "@glomers/common";
-import { TRIES_ALL } from "@glomers/test-support";
 import {
   RUN_SH,
   shell,
   splitArguments,
   withStore,
 } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** A broadcast node that tells no other node. */
 const files = {
@@ -50,23 +50,25 @@ async function interrupt(folder: string, command: string, trigger?: RegExp) {
 for (
   const command of ["fuzz --keep-going", "fuzz", "simulate --shrink"]
 ) {
-  Deno.test(`Ctrl-C: ${command} prints and stores its best run`, {
-    ignore: !TRIES_ALL,
-  }, () =>
-    withStore(files, async (folder) => {
-      const { code, matched, json } = await interrupt(
-        folder,
-        `${command} --node-count 3`,
-        REPLAY,
-      );
-      assert.deepEqual([code, json.valid], [130, false]);
-      assert.ok(json.stories.length > 0 && json.path !== undefined);
-      assert.ok(existsSync(`${folder}/store/latest/results.json`));
-      for (const replay of [matched, json.replay]) {
-        const { code, text } = await shell(`${replay} --no-report`, folder);
-        assert.equal(code, 1, text);
-      }
-    }));
+  Deno.test(
+    `Ctrl-C: ${command} prints and stores its best run`,
+    needs("TRIES=all"),
+    () =>
+      withStore(files, async (folder) => {
+        const { code, matched, json } = await interrupt(
+          folder,
+          `${command} --node-count 3`,
+          REPLAY,
+        );
+        assert.deepEqual([code, json.valid], [130, false]);
+        assert.ok(json.stories.length > 0 && json.path !== undefined);
+        assert.ok(existsSync(`${folder}/store/latest/results.json`));
+        for (const replay of [matched, json.replay]) {
+          const { code, text } = await shell(`${replay} --no-report`, folder);
+          assert.equal(code, 1, text);
+        }
+      }),
+  );
 }
 
 for (
@@ -91,32 +93,39 @@ for (
     }));
 }
 
-Deno.test("fuzz: --shrink-time ends shrinking, and the run is still reported", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withStore(files, async (folder) => {
-    const { code, json } = await interrupt(
-      folder,
-      "fuzz --shrink-time 0.000001 --no-report",
-    );
-    assert.deepEqual([code, json.reproduced], [1, true]);
-    assert.deepEqual(json.shrinking, { runs: 0, stoppedEarly: true });
-  }));
+Deno.test(
+  "fuzz: --shrink-time ends shrinking, and the run is still reported",
+  needs("TRIES=all"),
+  () =>
+    withStore(files, async (folder) => {
+      const { code, json } = await interrupt(
+        folder,
+        "fuzz --shrink-time 0.000001 --no-report",
+      );
+      assert.deepEqual([code, json.reproduced], [1, true]);
+      assert.deepEqual(json.shrinking, { runs: 0, stoppedEarly: true });
+    }),
+);
 
-Deno.test("simulate: unfinished shrinking prints a command that finishes it", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withStore(files, async (folder) => {
-    const { json: first } = await interrupt(
-      folder,
-      "simulate --shrink --shrink-runs 2 --node-count 2 --time-limit 3",
-    );
-    const { stdout } = await new Deno.Command("sh", {
-      args: ["-c", `${first.shrinkFurther} --json`],
-      cwd: folder,
-    }).output();
-    const second = JSON.parse(new TextDecoder().decode(stdout));
-    assert.deepEqual(second.before, first.after);
-    assert.ok(second.after.operations < first.after.operations);
-    assert.deepEqual([second.valid, second.shrinkFurther], [false, undefined]);
-  }));
+Deno.test(
+  "simulate: unfinished shrinking prints a command that finishes it",
+  needs("TRIES=all"),
+  () =>
+    withStore(files, async (folder) => {
+      const { json: first } = await interrupt(
+        folder,
+        "simulate --shrink --shrink-runs 2 --node-count 2 --time-limit 3",
+      );
+      const { stdout } = await new Deno.Command("sh", {
+        args: ["-c", `${first.shrinkFurther} --json`],
+        cwd: folder,
+      }).output();
+      const second = JSON.parse(new TextDecoder().decode(stdout));
+      assert.deepEqual(second.before, first.after);
+      assert.ok(second.after.operations < first.after.operations);
+      assert.deepEqual([second.valid, second.shrinkFurther], [
+        false,
+        undefined,
+      ]);
+    }),
+);

@@ -5,7 +5,7 @@ import { type SeedPoolOptions } from "@glomers/search/pool";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { folderWith, shell } from "@glomers/test-support/system";
 import { simulateCommand } from "../commands/simulate/simulate.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(import.meta.resolve("../../../echo.ts"));
 
@@ -30,21 +30,23 @@ Deno.test("jobs: simulate sizes its pool, and saves counts that merge with other
   assert.deepEqual(counts[0], counts[1]);
 });
 
-Deno.test("jobs: fuzz performs the same runs with any number of workers", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({});
-  const messages: number[] = [];
-  for (const jobs of [1, 3]) {
-    const { code, text } = await shell(
-      `"$GLOMERS" fuzz -w echo --program "${ECHO}" --seed a \\
+Deno.test(
+  "jobs: fuzz performs the same runs with any number of workers",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    const messages: number[] = [];
+    for (const jobs of [1, 3]) {
+      const { code, text } = await shell(
+        `"$GLOMERS" fuzz -w echo --program "${ECHO}" --seed a \\
         --runs 20 --jobs ${jobs} --json`,
-      folder.path,
-    );
-    assert.equal(code, 0, text);
-    assert.match(text, new RegExp(`\\b${jobs} cores?\\b`));
-    messages.push(Number(/"messages":(\d+)/.exec(text)?.[1]));
-  }
-  assert.ok(messages[0] > 0);
-  assert.equal(messages[0], messages[1]);
-});
+        folder.path,
+      );
+      assert.equal(code, 0, text);
+      assert.match(text, new RegExp(`\\b${jobs} cores?\\b`));
+      messages.push(Number(/"messages":(\d+)/.exec(text)?.[1]));
+    }
+    assert.ok(messages[0] > 0);
+    assert.equal(messages[0], messages[1]);
+  },
+);

@@ -16,7 +16,7 @@ import {
 } from "@glomers/search/shards";
 import { folderWith } from "@glomers/test-support/system";
 import { printed } from "@glomers/test-support/runs";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const runSh = quoted([fileURLToPath(new URL("run.sh", root))]);
@@ -27,7 +27,7 @@ function shell(command: string, cwd: string) {
 
 Deno.test(
   "merge: shards from two folders merge, and the replay command works",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   () => {
     using top = folderWith({
       "one/work/my node.ts":

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const FLAGS =
   "-w echo --node-count 1 --time-limit 3 --nemesis partition,kill --seed a --no-report";

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const RUN = fileURLToPath(new URL("../../../run.sh", import.meta.url));
 

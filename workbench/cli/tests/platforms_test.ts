@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { assertMentions } from "@glomers/test-support";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 
 const WITHOUT_SHELL = `
   const Command = class extends Deno.Command {

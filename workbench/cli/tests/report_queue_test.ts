@@ -6,15 +6,15 @@ import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
 import { linesOf } from "@glomers/common";
-import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { needs } from "@glomers/test-support";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));
 
 Deno.test(
   "reports: the verdict is printed first, and Ctrl-C then skips the report",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   async () => {
     const cwd = Deno.makeTempDirSync();
     try {

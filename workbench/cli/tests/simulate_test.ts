@@ -13,7 +13,7 @@ import {
 } from "@glomers/search/pool";
 import { captured, splitArguments } from "@glomers/test-support/system";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore ecko wiat
@@ -119,34 +119,38 @@ Deno.test("simulate: an unknown node flag is a usage error, not a failed seed", 
   }
 });
 
-Deno.test("simulate: a nondeterministic program is reported", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(
-      file,
-      `Array.calls ??= 0; // the runs of a process share the built-in classes
+Deno.test(
+  "simulate: a nondeterministic program is reported",
+  needs("TRIES=all"),
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      await Deno.writeTextFile(
+        file,
+        `Array.calls ??= 0; // the runs of a process share the built-in classes
       export default (node) => node.serve("echo", {
         echo: ({ echo }) => ({ type: "echo_ok", echo: ++Array.calls > 50 || echo }),
       });`,
-    );
-    const flags = `-w echo --program ${file} --node-count 1 --rate 10 ` +
-      "--time-limit 2 --seed base";
-    const { code, out } = await inProcesses(`${flags} --seeds 40`);
-    assert.equal(code, 1, out);
-    assert.ok(out.includes(NOT_DETERMINISTIC), out);
+      );
+      const flags = `-w echo --program ${file} --node-count 1 --rate 10 ` +
+        "--time-limit 2 --seed base";
+      const { code, out } = await inProcesses(`${flags} --seeds 40`);
+      assert.equal(code, 1, out);
+      assert.ok(out.includes(NOT_DETERMINISTIC), out);
 
-    const right = await simulate(`${flags} --seeds 1`);
-    assert.ok(!right.out.includes(NOT_DETERMINISTIC));
-    const wrong = await simulate(`${flags}/1 --journal-hash 0123456789abcdef`);
-    assert.equal(wrong.code, 1, wrong.out);
-    assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
-    await removeStore(wrong.out);
-  } finally {
-    await Deno.remove(file);
-  }
-});
+      const right = await simulate(`${flags} --seeds 1`);
+      assert.ok(!right.out.includes(NOT_DETERMINISTIC));
+      const wrong = await simulate(
+        `${flags}/1 --journal-hash 0123456789abcdef`,
+      );
+      assert.equal(wrong.code, 1, wrong.out);
+      assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
+      await removeStore(wrong.out);
+    } finally {
+      await Deno.remove(file);
+    }
+  },
+);
 
 Deno.test("simulate: a replay command includes a journal hash that matches", async () => {
   const { out } = await simulate(`${FAILING} --seeds 50 --seed base`);
@@ -274,9 +278,7 @@ Deno.test("simulate: a program that cannot be loaded is reported once, with exit
 
 Deno.test(
   "simulate: a program's console output is shown in a replay but not in a search",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const file = await Deno.makeTempFile({ suffix: ".ts" });
     try {
@@ -385,9 +387,7 @@ Deno.test("simulate: a program has no permissions, and the error names the denie
 
 Deno.test(
   "simulate: a program may import its own files and cached npm packages",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const folder = await Deno.makeTempDir();
     try {
@@ -423,28 +423,30 @@ Deno.test(
   },
 );
 
-Deno.test("simulate: a program that never ends fails its seed", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(
-      file,
-      "export default (node) => { node.onInit(() => { for (;;); }); };",
-    );
-    const { code, out } = await inProcesses(
-      `-w echo --program ${file} --seeds 1 --seed-timeout 1`,
-    );
-    assert.equal(code, 1, out);
-    assertMentions(out, "timeout", "1 s", "in the loop at");
-  } finally {
-    await Deno.remove(file);
-  }
-});
+Deno.test(
+  "simulate: a program that never ends fails its seed",
+  needs("TRIES=all"),
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      await Deno.writeTextFile(
+        file,
+        "export default (node) => { node.onInit(() => { for (;;); }); };",
+      );
+      const { code, out } = await inProcesses(
+        `-w echo --program ${file} --seeds 1 --seed-timeout 1`,
+      );
+      assert.equal(code, 1, out);
+      assertMentions(out, "timeout", "1 s", "in the loop at");
+    } finally {
+      await Deno.remove(file);
+    }
+  },
+);
 
 Deno.test({
   name: "simulate: a message storm is diagnosed",
-  ignore: !TRIES_ALL,
+  ...needs("TRIES=all"),
 }, async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
@@ -467,65 +469,67 @@ Deno.test({
   }
 });
 
-Deno.test("simulate: a seed produces the same journal in two processes", {
-  ignore: !TRIES_ALL,
-}, async (t) => {
-  const solutions = [
-    ["broadcast.ts", "-w broadcast --rate 50 -- --durable"],
-    ["counter.ts", "-w pn-counter --rate 50"],
-    ["kafka.ts", "-w kafka --rate 100 --concurrency 2n"],
-    ["txn.ts", "-w txn-rw-register --rate 100 --check-convergence"],
-    ["unique_ids.ts", "-w unique-ids --rate 100"],
-    ["echo.ts", "-w echo --rate 100"],
-  ] as const;
-  const programs = solutions.map(([program]) => `${root}${program}`);
-  const start = () => new SeedPool({ programs, size: 1, timeout: 60 });
-  await using one = start();
-  await using other = start();
-  const hashOf = async (
-    pool: SeedPool,
-    program: string,
-    flags: string,
-    seed: string,
-  ) => {
-    const [workbenchFlags, rest] = flags.split(" -- ");
-    const run = parseRun([
-      "--program",
-      `${root}${program}`,
-      "--seed",
-      seed,
-      ...workbenchFlags.split(" "),
-      "--node-count",
-      "3",
-      "--time-limit",
-      "4",
-      "--clock-skew",
-      "500",
-      "--nemesis",
-      "partition,kill,pause",
-      "--nemesis-interval",
-      "1",
-      "--p-loss",
-      "0.05",
-      "--p-duplicate",
-      "0.05",
-      "--latency",
-      "10",
-      "--latency-dist",
-      "exponential",
-      ...(rest === undefined ? [] : ["--", rest]),
-    ]);
-    const { hash, messages } = await pool.run({ run, want: "hash" });
-    assert.ok(messages > 100);
-    return hash;
-  };
-  for (const [program, flags] of solutions) {
-    await t.step(program, async () => {
-      const hash = await hashOf(one, program, flags, "twice");
-      assert.match(`${hash}`, /^[0-9a-f]{64}$/);
-      assert.equal(await hashOf(one, program, flags, "twice"), hash);
-      assert.equal(await hashOf(other, program, flags, "twice"), hash);
-      assert.notEqual(await hashOf(other, program, flags, "another"), hash);
-    });
-  }
-});
+Deno.test(
+  "simulate: a seed produces the same journal in two processes",
+  needs("TRIES=all"),
+  async (t) => {
+    const solutions = [
+      ["broadcast.ts", "-w broadcast --rate 50 -- --durable"],
+      ["counter.ts", "-w pn-counter --rate 50"],
+      ["kafka.ts", "-w kafka --rate 100 --concurrency 2n"],
+      ["txn.ts", "-w txn-rw-register --rate 100 --check-convergence"],
+      ["unique_ids.ts", "-w unique-ids --rate 100"],
+      ["echo.ts", "-w echo --rate 100"],
+    ] as const;
+    const programs = solutions.map(([program]) => `${root}${program}`);
+    const start = () => new SeedPool({ programs, size: 1, timeout: 60 });
+    await using one = start();
+    await using other = start();
+    const hashOf = async (
+      pool: SeedPool,
+      program: string,
+      flags: string,
+      seed: string,
+    ) => {
+      const [workbenchFlags, rest] = flags.split(" -- ");
+      const run = parseRun([
+        "--program",
+        `${root}${program}`,
+        "--seed",
+        seed,
+        ...workbenchFlags.split(" "),
+        "--node-count",
+        "3",
+        "--time-limit",
+        "4",
+        "--clock-skew",
+        "500",
+        "--nemesis",
+        "partition,kill,pause",
+        "--nemesis-interval",
+        "1",
+        "--p-loss",
+        "0.05",
+        "--p-duplicate",
+        "0.05",
+        "--latency",
+        "10",
+        "--latency-dist",
+        "exponential",
+        ...(rest === undefined ? [] : ["--", rest]),
+      ]);
+      const { hash, messages } = await pool.run({ run, want: "hash" });
+      assert.ok(messages > 100);
+      return hash;
+    };
+    for (const [program, flags] of solutions) {
+      await t.step(program, async () => {
+        const hash = await hashOf(one, program, flags, "twice");
+        assert.match(`${hash}`, /^[0-9a-f]{64}$/);
+        assert.equal(await hashOf(one, program, flags, "twice"), hash);
+        assert.equal(await hashOf(other, program, flags, "twice"), hash);
+        assert.notEqual(await hashOf(other, program, flags, "another"), hash);
+      });
+    }
+  },
+);

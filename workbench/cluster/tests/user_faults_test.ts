@@ -13,7 +13,7 @@ import { NEMESIS } from "@glomers/checkers/history";
 import { SeedPool } from "@glomers/search/pool";
 import { codeOf } from "@glomers/test-support/system";
 import { simulate } from "../run/run.ts";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -78,9 +78,7 @@ Deno.test("user faults: the documented slow node and bimodal latency work as des
 
 Deno.test(
   "user faults: worker processes can load the modules, and a seed is reproducible",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withExamples(async (slowNode, bimodal) => {
       const run = parse(

@@ -3,7 +3,7 @@ import { type Explanation, shownEntries } from "@glomers/analysis/explanation";
 import { tellingLines } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
 import { SeedPool } from "../pool/seed_pool.ts";
@@ -35,79 +35,90 @@ const linesOf = (explanation: Explanation): string[] =>
     { text, details = [] },
   ) => [text, ...details]);
 
-Deno.test("explanation: the path has the damaging step", {
-  ignore: !TRIES_ALL,
-}, async (t) => {
-  await using pool = new SeedPool({
-    programs: [program],
-    size: 1,
-    timeout: 60,
-  });
+Deno.test(
+  "explanation: the path has the damaging step",
+  needs("TRIES=all"),
+  async (t) => {
+    await using pool = new SeedPool({
+      programs: [program],
+      size: 1,
+      timeout: 60,
+    });
 
-  await t.step(
-    "a timer that discards values is shown without the tick counter",
-    async () => {
-      const explanation = await explained(pool, "expire");
-      const damage = shownEntries(explanation).find(({ losesData }) =>
-        losesData
-      );
-      assert.deepEqual([damage?.at, damage?.message], [3000, undefined]);
-      assert.doesNotMatch(linesOf(explanation).join(), /ticks/);
-      assert.ok(linesOf(explanation).length <= 26);
-    },
-  );
-
-  await t.step("the timer that fails an assertion ends the path", async () => {
-    const last = shownEntries(await explained(pool, "assert")).at(-1);
-    assert.deepEqual([last?.at, last?.message], [3000, undefined]);
-    assert.ok(last?.location);
-  });
-
-  await t.step(
-    "many pauses are all shown, and a paused node handles nothing",
-    async () => {
-      const pauses = Array.from({ length: 11 }, (_, i): FaultStep[] => [
-        { at: 50 + 250 * i, do: "pause", node: "n0" },
-        { at: 290 + 250 * i, do: "resume", node: "n0" },
-      ]);
-      const entries = shownEntries(
-        await explained(pool, "expire", pauses.flat()),
-      );
-      const faults = entries.filter(({ fault }) => fault !== undefined);
-      assert.equal(faults.length, 11);
-      const times = entries.filter(({ node }) => node === "n0").map(({ at }) =>
-        at
-      );
-      assert.ok(times.length > 0);
-      for (const { at, until = Infinity } of faults) {
-        assert.deepEqual(times.filter((time) => at < time && time < until), []);
-      }
-    },
-  );
-
-  await t.step("a kill shows the variables that the restart lost", async () => {
-    const { timeline } = await explained(pool, "none", [
-      { at: 3000, do: "kill", node: "n0" },
-      { at: 3001, do: "start", node: "n0" },
-    ]);
-    assert.match(
-      `${timeline.find(({ fault }) => fault === 1)?.details}`,
-      /^n0, .*removed \d+ from values/,
+    await t.step(
+      "a timer that discards values is shown without the tick counter",
+      async () => {
+        const explanation = await explained(pool, "expire");
+        const damage = shownEntries(explanation).find(({ losesData }) =>
+          losesData
+        );
+        assert.deepEqual([damage?.at, damage?.message], [3000, undefined]);
+        assert.doesNotMatch(linesOf(explanation).join(), /ticks/);
+        assert.ok(linesOf(explanation).length <= 26);
+      },
     );
-  });
 
-  await t.step(
-    "a stuck cluster shows its last change and the repeating exchange",
-    async () => {
-      const explanation = await explained(pool, "lock", [{
-        at: 3100,
-        do: "pause",
-        node: "n0",
-      }, { at: 3200, do: "resume", node: "n0" }]);
-      assertMentions(linesOf(explanation).join("\n"), "isLocked", "probe");
-    },
-  );
-});
+    await t.step(
+      "the timer that fails an assertion ends the path",
+      async () => {
+        const last = shownEntries(await explained(pool, "assert")).at(-1);
+        assert.deepEqual([last?.at, last?.message], [3000, undefined]);
+        assert.ok(last?.location);
+      },
+    );
+
+    await t.step(
+      "many pauses are all shown, and a paused node handles nothing",
+      async () => {
+        const pauses = Array.from({ length: 11 }, (_, i): FaultStep[] => [
+          { at: 50 + 250 * i, do: "pause", node: "n0" },
+          { at: 290 + 250 * i, do: "resume", node: "n0" },
+        ]);
+        const entries = shownEntries(
+          await explained(pool, "expire", pauses.flat()),
+        );
+        const faults = entries.filter(({ fault }) => fault !== undefined);
+        assert.equal(faults.length, 11);
+        const times = entries.filter(({ node }) => node === "n0").map((
+          { at },
+        ) => at);
+        assert.ok(times.length > 0);
+        for (const { at, until = Infinity } of faults) {
+          assert.deepEqual(
+            times.filter((time) => at < time && time < until),
+            [],
+          );
+        }
+      },
+    );
+
+    await t.step(
+      "a kill shows the variables that the restart lost",
+      async () => {
+        const { timeline } = await explained(pool, "none", [
+          { at: 3000, do: "kill", node: "n0" },
+          { at: 3001, do: "start", node: "n0" },
+        ]);
+        assert.match(
+          `${timeline.find(({ fault }) => fault === 1)?.details}`,
+          /^n0, .*removed \d+ from values/,
+        );
+      },
+    );
+
+    await t.step(
+      "a stuck cluster shows its last change and the repeating exchange",
+      async () => {
+        const explanation = await explained(pool, "lock", [{
+          at: 3100,
+          do: "pause",
+          node: "n0",
+        }, { at: 3200, do: "resume", node: "n0" }]);
+        assertMentions(linesOf(explanation).join("\n"), "isLocked", "probe");
+      },
+    );
+  },
+);
 
 Deno.test("explanation: the path has every call behind a wrong answer", async () => {
   using folder = folderWith({

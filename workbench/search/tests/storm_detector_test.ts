@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { checkStage } from "../exercises/check_stage.ts";
 import { SeedPool } from "../pool/seed_pool.ts";
 import { stageNamed } from "./exercises/runner.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const SOURCE = `export default function (node) {
   const ping = () => node.peers.forEach((to) => node.send(to, { type: "ping" }));
@@ -11,25 +11,27 @@ const SOURCE = `export default function (node) {
   node.on("topology", { test: () => true }, ping);
 }`;
 
-Deno.test("a stage stops a message storm, and names the line that sends", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const folder = await Deno.makeTempDir();
-  try {
-    const program = join(folder, "storm.ts");
-    await Deno.writeTextFile(program, SOURCE);
-    await using runner = new SeedPool({
-      size: 1,
-      programs: [program],
-      timeout: 60,
-    });
-    const { first } = await checkStage({ ...stageNamed("3b"), seeds: 1 }, {
-      program,
-      runner,
-    });
-    const { called, location } = first?.verdict.findings[0] ?? assert.fail();
-    assert.deepEqual([called, location?.line], ["message storm", 2]);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+Deno.test(
+  "a stage stops a message storm, and names the line that sends",
+  needs("TRIES=all"),
+  async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      const program = join(folder, "storm.ts");
+      await Deno.writeTextFile(program, SOURCE);
+      await using runner = new SeedPool({
+        size: 1,
+        programs: [program],
+        timeout: 60,
+      });
+      const { first } = await checkStage({ ...stageNamed("3b"), seeds: 1 }, {
+        program,
+        runner,
+      });
+      const { called, location } = first?.verdict.findings[0] ?? assert.fail();
+      assert.deepEqual([called, location?.line], ["message storm", 2]);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);

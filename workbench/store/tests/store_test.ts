@@ -5,8 +5,8 @@ import { isInProgress } from "../run_folder.ts";
 import { pointTo } from "../links.ts";
 import { StoredFile } from "../store.ts";
 import { noteOnSize } from "../store_size.ts";
-import { needs, until } from "@glomers/test-support/system";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { until } from "@glomers/test-support/system";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -50,25 +50,25 @@ const commands = {
 };
 
 for (const [name, command] of Object.entries(commands)) {
-  Deno.test(`store: ${name} still gives a verdict if the disk is full`, {
-    ignore: !TRIES_ALL,
-  }, () =>
-    inFolder(async (folder) => {
-      // Limit files to 4 KiB, so that writes fail as they would on a full disk.
-      const before = "ulimit -f 8; trap '' XFSZ";
-      const { code, out, err } = await output(command, { before, folder });
-      assert.equal(code, 0, out + err);
-      const [failure, ...others] = err.trimEnd().split("\n");
-      assert.match(failure, /store\/echo\//);
-      assert.doesNotMatch(out, /report\.html/);
-      assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
-    }));
+  Deno.test(
+    `store: ${name} still gives a verdict if the disk is full`,
+    needs("TRIES=all"),
+    () =>
+      inFolder(async (folder) => {
+        // Limit files to 4 KiB, so that writes fail as they would on a full disk.
+        const before = "ulimit -f 8; trap '' XFSZ";
+        const { code, out, err } = await output(command, { before, folder });
+        assert.equal(code, 0, out + err);
+        const [failure, ...others] = err.trimEnd().split("\n");
+        assert.match(failure, /store\/echo\//);
+        assert.doesNotMatch(out, /report\.html/);
+        assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
+      }),
+  );
 
   Deno.test(
     `store: ${name} still gives a verdict if the folder cannot be created`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     () =>
       inFolder(async (folder) => {
         const before = "echo >store";
@@ -92,25 +92,27 @@ const withHistory = (test: (folder: string) => Promise<void>) =>
     return test(folder);
   });
 
-Deno.test("store: check names a report only if the disk has room for it", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withHistory(async (folder) => {
-    const { report } = JSON.parse((await output(CHECK, { folder })).out);
-    const { size } = Deno.statSync(`${folder}/${report}`);
-    // The results fit within this limit, and the report almost does.
-    const before = `ulimit -f ${Math.floor(size / 512) - 2}; trap '' XFSZ`;
-    const { code, out, err } = await output(CHECK, { before, folder });
-    assert.equal(code, 0, err);
-    const summary = JSON.parse(out);
-    assert.equal(summary.report, undefined);
-    assert.match(err, /report\.html/);
-    const files = [...Deno.readDirSync(`${folder}/${summary.results}`)];
-    assert.deepEqual(
-      files.map(({ name }) => name).sort(),
-      ["history.jsonl", "results.json", "test.json"],
-    );
-  }));
+Deno.test(
+  "store: check names a report only if the disk has room for it",
+  needs("TRIES=all"),
+  () =>
+    withHistory(async (folder) => {
+      const { report } = JSON.parse((await output(CHECK, { folder })).out);
+      const { size } = Deno.statSync(`${folder}/${report}`);
+      // The results fit within this limit, and the report almost does.
+      const before = `ulimit -f ${Math.floor(size / 512) - 2}; trap '' XFSZ`;
+      const { code, out, err } = await output(CHECK, { before, folder });
+      assert.equal(code, 0, err);
+      const summary = JSON.parse(out);
+      assert.equal(summary.report, undefined);
+      assert.match(err, /report\.html/);
+      const files = [...Deno.readDirSync(`${folder}/${summary.results}`)];
+      assert.deepEqual(
+        files.map(({ name }) => name).sort(),
+        ["history.jsonl", "results.json", "test.json"],
+      );
+    }),
+);
 
 Deno.test("store: check gives no paths if the folder cannot be created", () =>
   withHistory(async (folder) => {
@@ -177,43 +179,47 @@ Deno.test("store: a file contains all writes in order", async () => {
   await Deno.remove(path);
 });
 
-Deno.test("store: Git ignores the store, and clean keeps its .gitignore", {
-  ignore: !TRIES_ALL,
-}, (t) =>
-  inFolder(async (folder) => {
-    const git = (...args: string[]) =>
-      new Deno.Command("git", { args, cwd: folder }).output();
-    await git("init");
-    await output(commands.simulate, { folder });
-    const { stdout } = await git("status", "--porcelain");
-    assert.equal(new TextDecoder().decode(stdout), "");
-    const { out } = await output("clean --keep 0", { folder });
-    assertMentions(out, 1, 0);
-    await wording.assert(t, out);
-    assert.ok(Deno.statSync(`${folder}/store/.gitignore`).isFile);
-  }));
-
-Deno.test("store: other processes can detect a run in progress", {
-  ignore: !TRIES_ALL,
-}, (t) =>
-  inFolder(async (folder) => {
-    const running = output(`${commands.test}000`, { folder }); // 2000 s
-    const current = () => Deno.realPathSync(`${folder}/store/current`);
-    const isSeen = () =>
-      existsSync(`${folder}/store/current`) && isInProgress(current());
-    await until("the run is in progress", isSeen);
-    try {
+Deno.test(
+  "store: Git ignores the store, and clean keeps its .gitignore",
+  needs("TRIES=all"),
+  (t) =>
+    inFolder(async (folder) => {
+      const git = (...args: string[]) =>
+        new Deno.Command("git", { args, cwd: folder }).output();
+      await git("init");
+      await output(commands.simulate, { folder });
+      const { stdout } = await git("status", "--porcelain");
+      assert.equal(new TextDecoder().decode(stdout), "");
       const { out } = await output("clean --keep 0", { folder });
-      assert.ok(existsSync(current()));
-      assert.ok(!existsSync(`${folder}/store/latest`));
+      assertMentions(out, 1, 0);
       await wording.assert(t, out);
-    } finally {
-      // The folder's name ends with the process ID.
-      Deno.kill(Number(current().split("-").at(-1)), "SIGINT");
-    }
-    assert.equal((await running).code, 130);
-    assert.equal(isSeen(), false);
-  }));
+      assert.ok(Deno.statSync(`${folder}/store/.gitignore`).isFile);
+    }),
+);
+
+Deno.test(
+  "store: other processes can detect a run in progress",
+  needs("TRIES=all"),
+  (t) =>
+    inFolder(async (folder) => {
+      const running = output(`${commands.test}000`, { folder }); // 2000 s
+      const current = () => Deno.realPathSync(`${folder}/store/current`);
+      const isSeen = () =>
+        existsSync(`${folder}/store/current`) && isInProgress(current());
+      await until("the run is in progress", isSeen);
+      try {
+        const { out } = await output("clean --keep 0", { folder });
+        assert.ok(existsSync(current()));
+        assert.ok(!existsSync(`${folder}/store/latest`));
+        await wording.assert(t, out);
+      } finally {
+        // The folder's name ends with the process ID.
+        Deno.kill(Number(current().split("-").at(-1)), "SIGINT");
+      }
+      assert.equal((await running).code, 130);
+      assert.equal(isSeen(), false);
+    }),
+);
 
 Deno.test("store: --disk is rejected if the run's folder cannot be created", () =>
   inFolder(async (folder) => {

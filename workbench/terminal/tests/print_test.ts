@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { escapeControls } from "../print.ts";
 import { CheckFolder } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {
   assert.equal(
@@ -48,19 +48,21 @@ Deno.test("terminal: escape sequences in histories and file names are not printe
   }
 });
 
-Deno.test("terminal: a value of 10 MB is truncated", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using desk = new CheckFolder();
-  const event = { process: 0, f: "read", value: "x".repeat(1e7) };
-  desk.write(
-    "long.jsonl",
-    '{"process":0,"type":"invoke","f":"write","value":1}',
-    '{"process":0,"type":"ok","f":"write","value":1}',
-    ...["invoke", "ok"].map((type) => JSON.stringify({ type, ...event })),
-  );
-  const { code, out } = await desk.check("long.jsonl", "--model", "register");
-  assert.equal(code, 1);
-  assert.match(out, /"x+….*\b10000000\b.*…x+"/);
-  assert.ok(out.length < 50_000, `${out.length} characters`);
-});
+Deno.test(
+  "terminal: a value of 10 MB is truncated",
+  needs("TRIES=all"),
+  async () => {
+    using desk = new CheckFolder();
+    const event = { process: 0, f: "read", value: "x".repeat(1e7) };
+    desk.write(
+      "long.jsonl",
+      '{"process":0,"type":"invoke","f":"write","value":1}',
+      '{"process":0,"type":"ok","f":"write","value":1}',
+      ...["invoke", "ok"].map((type) => JSON.stringify({ type, ...event })),
+    );
+    const { code, out } = await desk.check("long.jsonl", "--model", "register");
+    assert.equal(code, 1);
+    assert.match(out, /"x+….*\b10000000\b.*…x+"/);
+    assert.ok(out.length < 50_000, `${out.length} characters`);
+  },
+);

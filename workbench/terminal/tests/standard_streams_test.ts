@@ -1,13 +1,8 @@
 /** Tests of command output with hostile text, floods and closed pipes. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import {
-  CheckFolder,
-  isAlive,
-  needs,
-  read,
-} from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { CheckFolder, isAlive, read } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const pathOf = (file: string): string =>
   fileURLToPath(new URL(`../../../${file}`, import.meta.url));
@@ -73,9 +68,7 @@ const CLOSED_PIPE = "mkfifo pipe; exec 4<>pipe 3>pipe 4<&-; rm pipe";
 
 Deno.test(
   "output: hostile text cannot inject workflow commands or terminal escapes",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async (test) => {
     using desk = new CheckFolder();
     desk.write("program.ts", HOSTILE_PROGRAM);
@@ -124,28 +117,30 @@ Deno.test(
   },
 );
 
-Deno.test("output: a closed pipe ends a command quietly, with exit code 141", {
-  ignore: !TRIES_ALL,
-}, async (test) => {
-  using desk = new CheckFolder();
-  desk.write("history.jsonl", '{"process":0,"type":"invoke","f":"read"}');
-  const echo = `'${pathOf("echo.ts")}'`;
-  for (
-    const command of [
-      "challenges 1 >&3",
-      "glomers --help >&3",
-      "glomers --no-such-flag 2>&3",
-      "glomers check history.jsonl --model register --json >&3",
-      `glomers simulate ${ECHO} --program ${echo} --seeds 1000000 >&3`,
-      `glomers simulate ${ECHO} --program ${echo} --seed a --log-net-send 2>&3`,
-    ]
-  ) {
-    await test.step(command, async () => {
-      const result = await shell(desk, `${CLOSED_PIPE}; ${command}`);
-      assert.deepEqual(result, { code: 141, out: "", err: "" });
-    });
-  }
-});
+Deno.test(
+  "output: a closed pipe ends a command quietly, with exit code 141",
+  needs("TRIES=all"),
+  async (test) => {
+    using desk = new CheckFolder();
+    desk.write("history.jsonl", '{"process":0,"type":"invoke","f":"read"}');
+    const echo = `'${pathOf("echo.ts")}'`;
+    for (
+      const command of [
+        "challenges 1 >&3",
+        "glomers --help >&3",
+        "glomers --no-such-flag 2>&3",
+        "glomers check history.jsonl --model register --json >&3",
+        `glomers simulate ${ECHO} --program ${echo} --seeds 1000000 >&3`,
+        `glomers simulate ${ECHO} --program ${echo} --seed a --log-net-send 2>&3`,
+      ]
+    ) {
+      await test.step(command, async () => {
+        const result = await shell(desk, `${CLOSED_PIPE}; ${command}`);
+        assert.deepEqual(result, { code: 141, out: "", err: "" });
+      });
+    }
+  },
+);
 
 Deno.test(
   "output: a closed pipe stops the nodes before the command exits",
@@ -169,28 +164,31 @@ Deno.test(
   },
 );
 
-Deno.test("output: the log limit ends processes that flood stderr", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using desk = new CheckFolder();
-  writeScript(desk, "node", "exec cat /dev/zero >&2");
-  const { code, out } = await shell(
-    desk,
-    "glomers test -w echo --node-count 3 --bin node --no-report --json",
-  );
-  assert.equal(code, 1);
-  assert.match(JSON.parse(out).findings[0], /\b256 MiB/);
-  const logs = `${desk.path}/store/latest/node-logs`;
-  const size = [...Deno.readDirSync(logs)]
-    .reduce((sum, { name }) => sum + Deno.statSync(`${logs}/${name}`).size, 0);
-  assert.ok(size < 400 << 20, `${size} bytes`);
-});
+Deno.test(
+  "output: the log limit ends processes that flood stderr",
+  needs("TRIES=all"),
+  async () => {
+    using desk = new CheckFolder();
+    writeScript(desk, "node", "exec cat /dev/zero >&2");
+    const { code, out } = await shell(
+      desk,
+      "glomers test -w echo --node-count 3 --bin node --no-report --json",
+    );
+    assert.equal(code, 1);
+    assert.match(JSON.parse(out).findings[0], /\b256 MiB/);
+    const logs = `${desk.path}/store/latest/node-logs`;
+    const size = [...Deno.readDirSync(logs)]
+      .reduce(
+        (sum, { name }) => sum + Deno.statSync(`${logs}/${name}`).size,
+        0,
+      );
+    assert.ok(size < 400 << 20, `${size} bytes`);
+  },
+);
 
 Deno.test(
   "output: the log limit ends a simulated program that floods the console",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     using desk = new CheckFolder();
     desk.write(

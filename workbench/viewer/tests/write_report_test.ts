@@ -14,7 +14,7 @@ import { writeReport } from "../write_report.ts";
 import { forgetful } from "@glomers/test-support/nodes";
 import { simulateAndStore } from "@glomers/test-support/browser";
 import { folderWith } from "@glomers/test-support/system";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
@@ -133,12 +133,14 @@ async function inFolder(
   }
 }
 
-Deno.test("report: the page's code can be bundled from any working directory", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({});
-  assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
-});
+Deno.test(
+  "report: the page's code can be bundled from any working directory",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
+  },
+);
 
 Deno.test("report: bundling without a registry or cache gives a clear error", async () => {
   using folder = folderWith({});
@@ -155,11 +157,13 @@ Deno.test("report: bundling without a registry or cache gives a clear error", as
   assert.doesNotMatch(output, /Stack backtrace|\n/);
 });
 
-Deno.test("report: the page's code is the same without a writable cache", {
-  ignore: !TRIES_ALL,
-}, () => {
-  assert.equal(bundle("report", ["/dev/null/viewer"]), bundle("report"));
-});
+Deno.test(
+  "report: the page's code is the same without a writable cache",
+  needs("TRIES=all"),
+  () => {
+    assert.equal(bundle("report", ["/dev/null/viewer"]), bundle("report"));
+  },
+);
 
 /** Runs `simulate` in a folder, and returns its exit code and stdout. */
 function simulate(cwd: string, ...flags: string[]) {
@@ -195,7 +199,7 @@ function simulate(cwd: string, ...flags: string[]) {
 
 Deno.test(
   "report: the verdict and exit code are the same with and without a report",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   (t) =>
     inFolder(async (folder) => {
       const shown = simulate(folder);

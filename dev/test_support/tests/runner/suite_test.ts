@@ -5,7 +5,6 @@ import type { Suite } from "../../runner/suite.ts";
 import { folderWith } from "../../system/files.ts";
 import { isAlive, lineIn, until } from "../../system/processes.ts";
 import { needs } from "../../system/requirements.ts";
-import { TRIES_ALL } from "../../tries.ts";
 
 /** Starts a suite in another process. */
 function start(suite: Partial<Suite>, jobs = 2): Deno.ChildProcess {
@@ -50,7 +49,7 @@ for (const jobs of [1, 2]) {
     assert.deepEqual([code, counts], [1, [1, 2, 1]], text);
     assertMentions(text, "got 41", "got 43");
     assert.match(text, /^the sum => \S+b_test\.ts/m);
-    assert.doesNotMatch(text, /uneventful|backtrace/);
+    assert.doesNotMatch(text, /uneventful|backtrace|TRIES/);
   });
 }
 
@@ -60,6 +59,21 @@ Deno.test("suite: --reporter=pretty lists every test", async () => {
   const { code, text } = await resultOf(start({ args }));
   assert.equal(code, 0, text);
   assertMentions(text, "uneventful step");
+});
+
+Deno.test("suite: the unmet requirements of ignored tests are named", async () => {
+  using folder = folderWith({
+    "a_test.ts": `
+      Deno.env.delete("TRIES");
+      Deno.env.delete("REQUIRE_TOOLS");
+      Deno.env.set("PATH", "");
+      const { needs } = await import("@glomers/test-support");
+      Deno.test("a", needs("TRIES=all"), () => {});
+      Deno.test("b", needs("zsh"), () => {});`,
+  });
+  const { code, text, counts } = await resultOf(start({ args: [folder.path] }));
+  assert.deepEqual([code, counts], [0, [0, 0, 2]], text);
+  assertMentions(text, "TRIES=all ./run.sh test", "zsh", ".ci/install_tools");
 });
 
 const CRASHES = [
@@ -74,9 +88,7 @@ const CRASHES = [
 ] as const;
 
 for (const [name, source, mention] of CRASHES) {
-  Deno.test(`suite: ${name} is a failure`, {
-    ignore: !TRIES_ALL,
-  }, async () => {
+  Deno.test(`suite: ${name} is a failure`, needs("TRIES=all"), async () => {
     using folder = folderWith({ "a_test.ts": source });
     const files = [`${folder.path}/a_test.ts`];
     const { code, text } = await resultOf(start({ files }));
@@ -199,15 +211,17 @@ Deno.test(
   },
 );
 
-Deno.test("suite: a module that hangs while loading is a failure", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({ "a_test.ts": "while (true);" });
-  const runner = start({ args: [folder.path], timeout: 1 });
-  const { code, text } = await resultOf(runner);
-  assert.equal(code, 1, text);
-  assertMentions(text, "deadline");
-});
+Deno.test(
+  "suite: a module that hangs while loading is a failure",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({ "a_test.ts": "while (true);" });
+    const runner = start({ args: [folder.path], timeout: 1 });
+    const { code, text } = await resultOf(runner);
+    assert.equal(code, 1, text);
+    assertMentions(text, "deadline");
+  },
+);
 
 Deno.test(
   "suite: the deadline applies to each test and not to their sum",

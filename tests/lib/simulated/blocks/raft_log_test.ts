@@ -5,8 +5,7 @@ import { type Disk, integer } from "@glomers/maelstrom";
 import { RaftLog } from "@glomers/maelstrom/raft-log";
 import { Random } from "@glomers/cluster";
 import { SimulatedDisk } from "@glomers/cluster/components";
-import { assertMentions, loadWording } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -4,7 +4,7 @@ import { pack, unpack } from "../../run/pack.ts";
 import { compose } from "../../run/compose.ts";
 import { type Op } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
-import { loadWording, TRIES_ALL } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -93,9 +93,7 @@ Deno.test("recording: types are extracted from bodies of any form", () => {
 
 Deno.test(
   "recording: a long run samples server messages and keeps all client messages",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () => {
     const recording = new Recording();
     for (let id = 0; id < 700_000; id++) {
@@ -124,18 +122,18 @@ function recordMany(count: number, clients: number): Recording {
   return recording;
 }
 
-Deno.test("recording: a run with only client messages is never sampled", {
-  ignore: !TRIES_ALL,
-}, () => {
-  const { count, sampling } = recordMany(500_000, 10).messages();
-  assert.deepEqual({ count, sampling }, { count: 500_000, sampling: 1 });
-});
+Deno.test(
+  "recording: a run with only client messages is never sampled",
+  needs("TRIES=all"),
+  () => {
+    const { count, sampling } = recordMany(500_000, 10).messages();
+    assert.deepEqual({ count, sampling }, { count: 500_000, sampling: 1 });
+  },
+);
 
 Deno.test(
   "recording: many client messages do not crowd out the server messages",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () => {
     const { count, sampling, from, names } = recordMany(500_000, 4).messages();
     const clients = from.filter((index) => names[index] === "c1").length;

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { basename, join } from "node:path";
 import { buildProgram } from "../../build/build_program.ts";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const NEEDS_RUST = needs("cargo", "rustc-wasi", "TRIES=all");
 

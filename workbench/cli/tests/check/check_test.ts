@@ -8,7 +8,7 @@ import {
   rejection,
 } from "@glomers/test-support/system";
 import { simulateAndStore } from "@glomers/test-support/browser";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { exitCode } from "../../exit_code.ts";
 import { checkCommand } from "../../commands/check/check.ts";
 
@@ -40,9 +40,7 @@ const runs: readonly (readonly [string, Program, string])[] = [
 for (const [name, program, flags] of runs) {
   Deno.test(
     `check: checking a stored run of ${name}.ts writes identical files`,
-    {
-      ignore: !TRIES_ALL && name !== "counter",
-    },
+    needs(name !== "counter" && "TRIES=all"),
     async () => {
       using kept = await simulateAndStore(program, flags);
       using desk = new CheckFolder();
@@ -154,15 +152,17 @@ Deno.test("check: --model accepts a workload's name and rejects operations that 
   assert.match(await rejection(() => checkCommand(args)), /\bpush\b/);
 });
 
-Deno.test("check: a folder that check stored can be checked again", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using desk = new CheckFolder().write("history.jsonl", ...register(2));
-  for (const path of ["history.jsonl", "store/latest"]) {
-    const { code, err } = await desk.check(path, "--no-report");
-    assert.equal(code, 1, err);
-  }
-});
+Deno.test(
+  "check: a folder that check stored can be checked again",
+  needs("TRIES=all"),
+  async () => {
+    using desk = new CheckFolder().write("history.jsonl", ...register(2));
+    for (const path of ["history.jsonl", "store/latest"]) {
+      const { code, err } = await desk.check(path, "--no-report");
+      assert.equal(code, 1, err);
+    }
+  },
+);
 
 Deno.test("check: a consistency model after --model is sent to its own flag", async () => {
   using desk = new CheckFolder();

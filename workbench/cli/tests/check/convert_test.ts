@@ -7,7 +7,7 @@ import {
   readHistory,
 } from "@glomers/checkers";
 import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const PAGE = "docs/histories.md";
 
@@ -245,9 +245,7 @@ Deno.test("convert: the example model of etcd checks the reports of several clie
 
 Deno.test(
   "merge: the logs of killed clients are read, but other damage is refused",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     using folder = new CheckFolder()
       .write("writer", ...logOf("write", 1, 1))

@@ -1,11 +1,7 @@
 /** The flags that control how `check` reads a file, and the page about them. */
 import assert from "node:assert/strict";
 import { CheckFolder, normalized } from "@glomers/test-support/system";
-import {
-  assertMentions,
-  assertSnapshot,
-  TRIES_ALL,
-} from "@glomers/test-support";
+import { assertMentions, assertSnapshot, needs } from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
   new URL("../../../../docs/histories.md", import.meta.url),
@@ -48,25 +44,27 @@ Deno.test("input: adding the flag that each error asks for leads to a verdict", 
   assertMentions(strict.err, "field-names", "client");
 });
 
-Deno.test("input: usage errors name their cause", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using desk = deskWithExample();
-  const messages: string[] = [];
-  for (
-    const flags of [
-      "--map verb=f",
-      "--model register --consistency-models causal",
-      "--map f=verb --map status.*=ok --map f.put=stash",
-    ]
-  ) {
-    const { code, err } = await desk.check("kv.csv", ...flags.split(" "));
-    assert.equal(code, 2);
-    messages.push(normalized(err));
-  }
-  assertSnapshot(
-    import.meta.url,
-    "cli_check/input_errors",
-    messages.join("\n"),
-  );
-});
+Deno.test(
+  "input: usage errors name their cause",
+  needs("TRIES=all"),
+  async () => {
+    using desk = deskWithExample();
+    const messages: string[] = [];
+    for (
+      const flags of [
+        "--map verb=f",
+        "--model register --consistency-models causal",
+        "--map f=verb --map status.*=ok --map f.put=stash",
+      ]
+    ) {
+      const { code, err } = await desk.check("kv.csv", ...flags.split(" "));
+      assert.equal(code, 2);
+      messages.push(normalized(err));
+    }
+    assertSnapshot(
+      import.meta.url,
+      "cli_check/input_errors",
+      messages.join("\n"),
+    );
+  },
+);

@@ -1,6 +1,7 @@
 /** Checks that `check` is as strict with Maelstrom's folders as Maelstrom was. */
 import assert from "node:assert/strict";
-import { CheckFolder, folderWith, needs } from "@glomers/test-support/system";
+import { CheckFolder, folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** Returns a transaction and its outcome as two lines of `history.edn`. */
 const txn = (value: string, outcome: string): string =>

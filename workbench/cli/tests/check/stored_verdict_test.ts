@@ -4,9 +4,9 @@ import { cpSync } from "node:fs";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { type Program } from "@glomers/maelstrom";
 import { broadcast, echo, txn } from "@glomers/solutions";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { simulateAndStore } from "@glomers/test-support/browser";
-import { CheckFolder, needs } from "@glomers/test-support/system";
+import { CheckFolder } from "@glomers/test-support/system";
 
 async function recheck(folder: string, ...flags: string[]) {
   using desk = new CheckFolder();

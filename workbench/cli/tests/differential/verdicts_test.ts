@@ -6,8 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { needs } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -73,7 +72,7 @@ for (const [file, flags, valid] of cases) {
     `differential, simulated: ${title}`,
     isPython
       ? needs("linux-x64", "python3", "TRIES=all")
-      : { ignore: !TRIES_ALL && file !== "top_level_set.ts" },
+      : needs(file !== "top_level_set.ts" && "TRIES=all"),
     () =>
       assertVerdict(
         `simulate ${isPython ? "--bin" : "--program"} ${file} ${common}`,

@@ -3,13 +3,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { findStage } from "@glomers/exercises";
-import { assertMentions } from "@glomers/test-support";
-import {
-  folderWith,
-  Learner,
-  needs,
-  shell,
-} from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { folderWith, Learner, shell } from "@glomers/test-support/system";
 import { formatTask } from "../../commands/exercises/stage_text.ts";
 import { stagesToRecheck } from "../../commands/exercises/status.ts";
 import { buildNode } from "../../project/build_node.ts";

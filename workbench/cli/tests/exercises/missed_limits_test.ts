@@ -1,7 +1,8 @@
 /** Tests that a stage explains the limits that a valid program misses. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { Learner, needs, shell } from "@glomers/test-support/system";
+import { Learner, shell } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** Passes each value around a ring, and sends useless heartbeats. */
 const RING = `import { message, natural } from "./lib/maelstrom.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { findStage } from "@glomers/exercises";
-import { assertMentions } from "@glomers/test-support";
-import { Learner, needs, shell } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { Learner, shell } from "@glomers/test-support/system";
 import { formatTask } from "../../commands/exercises/stage_text.ts";
 import { buildNode } from "../../project/build_node.ts";
 import { fixture } from "./templates/project.ts";

@@ -14,7 +14,7 @@ import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
 import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
@@ -52,31 +52,38 @@ Deno.test("new: the printed commands work when they are pasted", async () => {
   assert.ok(unwrapped(text).includes(allStages[0].stage.task[0]), text);
 });
 
-Deno.test("new: a usage error exits with 2 and writes nothing", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({ "full/notes": "" });
-  for (const args of ["python full", "go full/notes", "java empty", "go"]) {
-    const { code, text } = await shell(`"$GLOMERS" new ${args}`, folder.path);
-    assert.equal(code, 2, text);
-  }
-  const names = readdirSync(folder.path, { recursive: true });
-  assert.deepEqual(names.sort(), ["full", "full/notes"]);
-});
+Deno.test(
+  "new: a usage error exits with 2 and writes nothing",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({ "full/notes": "" });
+    for (const args of ["python full", "go full/notes", "java empty", "go"]) {
+      const { code, text } = await shell(`"$GLOMERS" new ${args}`, folder.path);
+      assert.equal(code, 2, text);
+    }
+    const names = readdirSync(folder.path, { recursive: true });
+    assert.deepEqual(names.sort(), ["full", "full/notes"]);
+  },
+);
 
-Deno.test("new: no spelling of a path overwrites a project", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using folder = folderWith({ "work/echo.py": "# mine", "far/away/file": "" });
-  Deno.symlinkSync("far/away", join(folder.path, "link"));
-  for (const path of ["missing/../work", "link/../work", "work/missing/.."]) {
-    const ended = await shell(`"$GLOMERS" new python ${path}`, folder.path);
-    assert.equal(ended.code, 2, ended.text);
-  }
-  const work = join(folder.path, "work");
-  assert.deepEqual(readdirSync(work), ["echo.py"]);
-  assert.equal(Deno.readTextFileSync(join(work, "echo.py")), "# mine");
-});
+Deno.test(
+  "new: no spelling of a path overwrites a project",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({
+      "work/echo.py": "# mine",
+      "far/away/file": "",
+    });
+    Deno.symlinkSync("far/away", join(folder.path, "link"));
+    for (const path of ["missing/../work", "link/../work", "work/missing/.."]) {
+      const ended = await shell(`"$GLOMERS" new python ${path}`, folder.path);
+      assert.equal(ended.code, 2, ended.text);
+    }
+    const work = join(folder.path, "work");
+    assert.deepEqual(readdirSync(work), ["echo.py"]);
+    assert.equal(Deno.readTextFileSync(join(work, "echo.py")), "# mine");
+  },
+);
 
 Deno.test("hint: each call reveals one more hint, also in a subfolder", async () => {
   using learner = new Learner("go");
@@ -89,15 +96,17 @@ Deno.test("hint: each call reveals one more hint, also in a subfolder", async ()
   assert.deepEqual(learner.project.progressOf("3c"), { hints: 3 });
 });
 
-Deno.test("solution: only --spoil reveals the solution and the lesson", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using learner = new Learner("go");
-  const spoilers = /export default|lessons\//g;
-  assert.doesNotMatch((await learner.glomers("solution")).text, spoilers);
-  const { text } = await learner.glomers("solution --spoil");
-  assert.equal(new Set(text.match(spoilers)).size, 2, text);
-});
+Deno.test(
+  "solution: only --spoil reveals the solution and the lesson",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("go");
+    const spoilers = /export default|lessons\//g;
+    assert.doesNotMatch((await learner.glomers("solution")).text, spoilers);
+    const { text } = await learner.glomers("solution --spoil");
+    assert.equal(new Set(text.match(spoilers)).size, 2, text);
+  },
+);
 
 Deno.test("progress: the next stage is after the last one, then a skipped one", () => {
   using learner = new Learner("go");

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { findStage } from "@glomers/exercises";
 import { checkStage } from "@glomers/search/exercises";
 import { SeedPool } from "@glomers/search/pool";
-import { Learner, needs } from "@glomers/test-support/system";
+import { Learner } from "@glomers/test-support/system";
 import { fixture } from "./templates/project.ts";
+import { needs } from "@glomers/test-support";
 
 const LOCKED = Deno.readTextFileSync(fixture("solutions/python/locked.py"));
 const WITH_GAPS = LOCKED.replaceAll("# gap", "lock.release(); lock.acquire()");

@@ -9,11 +9,12 @@ import {
   flyIoFlags,
 } from "@glomers/search/exercises";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { Learner, needs, shell } from "@glomers/test-support/system";
+import { Learner, shell } from "@glomers/test-support/system";
 import { describeRacesWithoutBurst } from "../../commands/exercises/race_check.ts";
 import { parseTestOptions } from "../../commands/test.ts";
 import { buildForRaces } from "../../project/build_for_races.ts";
 import { fixture } from "./templates/project.ts";
+import { needs } from "@glomers/test-support";
 
 const GO = needs("linux-x64", "cc", "go", "TRIES=all");
 

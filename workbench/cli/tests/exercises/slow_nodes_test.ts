@@ -1,13 +1,8 @@
 /** The checks of nodes that are slow or stuck, and of those that get few runs. */
 import assert from "node:assert/strict";
 import { linesOf } from "@glomers/common";
-import { assertMentions } from "@glomers/test-support";
-import {
-  denoEnvironment,
-  Learner,
-  needs,
-  RUN_SH,
-} from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { denoEnvironment, Learner, RUN_SH } from "@glomers/test-support/system";
 import { fixture } from "./templates/project.ts";
 
 /** Replaces the line with which a Python starter fails. */

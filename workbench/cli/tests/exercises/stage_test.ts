@@ -6,13 +6,8 @@ import { INSTALLATION } from "@glomers/bundles/installation";
 import { buildNode } from "../../project/build_node.ts";
 import { archiveInstallation } from "../../project/workflow.ts";
 import { parseFaultScript } from "@glomers/cluster/faults";
-import {
-  folderWith,
-  Learner,
-  needs,
-  shell,
-} from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { folderWith, Learner, shell } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 Deno.test("stage: a pass is saved, and the next stage becomes current", async () => {
   using learner = new Learner("typescript");
@@ -23,26 +18,30 @@ Deno.test("stage: a pass is saved, and the next stage becomes current", async ()
   assert.equal(learner.project.current, "2");
 });
 
-Deno.test("stage: a program that cannot be loaded fails with 2", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using learner = new Learner("typescript");
-  learner.write("echo.ts", "export default function (");
-  const { code, text } = await learner.glomers("1");
-  assert.equal(code, 2, text);
-  assert.match(text, /echo\.ts:1/);
-  assert.deepEqual(learner.project.progressOf("1"), { failing: true });
-});
-
-Deno.test("stage: a usage error exits with 2 and never runs our solution", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using learner = new Learner("typescript");
-  for (const args of ["3z", "1 2", "1 --full"]) {
-    const { code, text } = await learner.glomers(args);
+Deno.test(
+  "stage: a program that cannot be loaded fails with 2",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.write("echo.ts", "export default function (");
+    const { code, text } = await learner.glomers("1");
     assert.equal(code, 2, text);
-  }
-});
+    assert.match(text, /echo\.ts:1/);
+    assert.deepEqual(learner.project.progressOf("1"), { failing: true });
+  },
+);
+
+Deno.test(
+  "stage: a usage error exits with 2 and never runs our solution",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("typescript");
+    for (const args of ["3z", "1 2", "1 --full"]) {
+      const { code, text } = await learner.glomers(args);
+      assert.equal(code, 2, text);
+    }
+  },
+);
 
 Deno.test("stage: a missing toolchain is named", async () => {
   using learner = new Learner("go");

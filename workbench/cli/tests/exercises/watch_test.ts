@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { repeatOnChange } from "../../commands/exercises/watch.ts";
 import { SourceWatcher } from "../../project/source_watcher.ts";
 import { linesOf } from "@glomers/common";
-import { TRIES_ALL } from "@glomers/test-support";
 import { denoEnvironment, Learner, RUN_SH } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** The exit code that a shell reports for SIGINT. */
 const INTERRUPTED = 130;
@@ -65,7 +65,7 @@ Deno.test("watch: a change cancels the check before the next one starts", async 
 
 Deno.test({
   name: "watch: a save that passes moves on, and Ctrl-C ends the command",
-  ignore: !TRIES_ALL,
+  ...needs("TRIES=all"),
   async fn() {
     using learner = new Learner("typescript");
     learner.write("echo.ts", "(");

@@ -7,12 +7,11 @@ import { seedCount } from "@glomers/search/exercises";
 import {
   compiled,
   folderWith,
-  isAvailable,
   Learner,
-  needs,
   shell,
 } from "@glomers/test-support/system";
 import { fixture } from "./templates/project.ts";
+import { isAvailable, needs } from "@glomers/test-support";
 
 const read = (path: string): string =>
   Deno.readTextFileSync(join(INSTALLATION, path));

@@ -6,13 +6,12 @@ import { fileURLToPath } from "node:url";
 import { command } from "../../commands/fuzz/fuzz.ts";
 import { parseFuzzOptions } from "../../commands/fuzz/options.ts";
 import {
-  needs,
   normalized,
   rejections,
   splitArguments,
   withStore,
 } from "@glomers/test-support/system";
-import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
@@ -83,7 +82,7 @@ Deno.test("fuzz: a failure is shrunk, stored with its script and report, and rep
 
 Deno.test(
   "fuzz: the output of each kind of search",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   () =>
     withStore({}, async (folder) => {
       const cases = [
@@ -115,7 +114,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: shards try different runs",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   () =>
     withStore({}, async (folder) => {
       const totals = [];
@@ -166,9 +165,7 @@ const picky = `export default function (node) {
 
 Deno.test(
   "fuzz: a type of request must succeed somewhere in the search, and the summary has its share",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withStore({ "node.ts": picky }, async (folder) => {
       const { code, text } = await glomers(
@@ -183,9 +180,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: --shrink-runs 0 prints a replay command without analyzing the failure",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withStore({}, async (folder) => {
       const { code, text } = await glomers(
@@ -199,27 +194,29 @@ Deno.test(
     }),
 );
 
-Deno.test("fuzz: --keep-going groups the failures by kind", {
-  ignore: !TRIES_ALL,
-}, () =>
-  withStore({ "node.ts": picky }, async (folder) => {
-    const { code, text } = await glomers(
-      folder,
-      "fuzz -w lin-kv --program node.ts --node-count 1 --runs 12 --seed test " +
-        "--keep-going --shrink-runs 10 --no-report --json -- --mode assert",
-    );
-    const { runs, failureGroups } = JSON.parse(text);
-    assert.deepEqual([code, runs, failureGroups.length], [1, 12, 2]);
-    assert.ok(failureGroups[0].count + failureGroups[1].count > 2);
-    for (const { kind, replay } of failureGroups) {
-      const words = argumentsOf(replay).replace(
-        " -- ",
-        " --json --no-report -- ",
+Deno.test(
+  "fuzz: --keep-going groups the failures by kind",
+  needs("TRIES=all"),
+  () =>
+    withStore({ "node.ts": picky }, async (folder) => {
+      const { code, text } = await glomers(
+        folder,
+        "fuzz -w lin-kv --program node.ts --node-count 1 --runs 12 --seed test " +
+          "--keep-going --shrink-runs 10 --no-report --json -- --mode assert",
       );
-      const again = await glomers(folder, words);
-      assert.equal(JSON.parse(again.text).kinds[0], kind);
-    }
-  }));
+      const { runs, failureGroups } = JSON.parse(text);
+      assert.deepEqual([code, runs, failureGroups.length], [1, 12, 2]);
+      assert.ok(failureGroups[0].count + failureGroups[1].count > 2);
+      for (const { kind, replay } of failureGroups) {
+        const words = argumentsOf(replay).replace(
+          " -- ",
+          " --json --no-report -- ",
+        );
+        const again = await glomers(folder, words);
+        assert.equal(JSON.parse(again.text).kinds[0], kind);
+      }
+    }),
+);
 
 const spinner = `export default function (node) {
   node.serve("echo", { echo() { for (;;); } });
@@ -227,7 +224,7 @@ const spinner = `export default function (node) {
 
 Deno.test(
   "fuzz: a busy loop is a failure, even after the duration has passed",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   () =>
     withStore({ "node.ts": spinner }, async (folder) => {
       const flags =
@@ -297,9 +294,7 @@ const NEEDS_PEERS = `export default function (node) {
 
 Deno.test(
   "fuzz: a size that does not start is named, and only a short search is called too short",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withStore({ "node.ts": NEEDS_PEERS }, async (folder) => {
       const search = (flags: string) =>
@@ -349,7 +344,7 @@ export default function (node) {
 
 Deno.test(
   "fuzz: a saved failure fails again after a harmless edit, and says when its steps no longer apply",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   () =>
     withStore({}, async (folder) => {
       const json = async (line: string) =>

@@ -11,8 +11,8 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { quoted } from "@glomers/flags";
-import { isAvailable } from "@glomers/test-support/system";
 import type { Output, Request } from "./command_process.ts";
+import { isAvailable } from "@glomers/test-support";
 
 const ROOT = resolve(Deno.env.get("MATRIX_INSTALLATION") ?? INSTALLATION);
 

@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { assertFileText } from "@glomers/test-support";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { assertFileText, needs } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 import { type BehaviorName, BEHAVIORS } from "./behaviors.ts";
 import { exceptionFor, EXCEPTIONS } from "./exceptions.ts";
 import { type Host, HOSTS, subjectOf } from "./hosts.ts";

@@ -10,13 +10,8 @@ import {
   type Host,
 } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
-import {
-  folderWith,
-  isAvailable,
-  needs,
-  rejection,
-} from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { folderWith, rejection } from "@glomers/test-support/system";
+import { assertMentions, isAvailable, needs } from "@glomers/test-support";
 
 const DENO = "#!/usr/bin/env -S deno run\n";
 const NODE = "#!/usr/bin/env node\n";

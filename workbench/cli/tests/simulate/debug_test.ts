@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { shortHash } from "@glomers/search";
 import { SeedPool } from "@glomers/search/pool";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import {
   denoEnvironment,
   folderWith,
@@ -84,27 +84,29 @@ class Fixture implements AsyncDisposable {
 const idOf = (n: number, type: "echo" | "ping" | "ping_ok" | "echo_ok") =>
   4 * n - 2 + ["echo", "ping", "ping_ok", "echo_ok"].indexOf(type);
 
-Deno.test("--break-at finds the first statement that a message runs", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  await using fixture = new Fixture();
-  for (
-    const [n, type, code] of [
-      [1, "echo", "++served"],
-      [1, "ping", "node.on(ping"],
-      [1, "ping_ok", "n === 1"],
-      [2, "ping_ok", "({ reply:"],
-      [3, "ping_ok", "return reply.n"],
-    ] as const
-  ) {
-    const found = await fixture.find(idOf(n, type));
-    assert.deepEqual([found?.type, found?.site?.line], [type, lineOf(code)]);
-  }
-  const init = await fixture.find(0);
-  assert.deepEqual([init?.type, init?.site], ["init", undefined]);
-  const spin = await fixture.find(idOf(1, "echo_ok"), "--", "--spin");
-  assert.equal(spin?.site?.line, lineOf("for (;;)"));
-});
+Deno.test(
+  "--break-at finds the first statement that a message runs",
+  needs("TRIES=all"),
+  async () => {
+    await using fixture = new Fixture();
+    for (
+      const [n, type, code] of [
+        [1, "echo", "++served"],
+        [1, "ping", "node.on(ping"],
+        [1, "ping_ok", "n === 1"],
+        [2, "ping_ok", "({ reply:"],
+        [3, "ping_ok", "return reply.n"],
+      ] as const
+    ) {
+      const found = await fixture.find(idOf(n, type));
+      assert.deepEqual([found?.type, found?.site?.line], [type, lineOf(code)]);
+    }
+    const init = await fixture.find(0);
+    assert.deepEqual([init?.type, init?.site], ["init", undefined]);
+    const spin = await fixture.find(idOf(1, "echo_ok"), "--", "--spin");
+    assert.equal(spin?.site?.line, lineOf("for (;;)"));
+  },
+);
 
 Deno.test("--break-at distinguishes the messages that a resumed node handles at once", async () => {
   using folder = folderWith({
@@ -193,9 +195,7 @@ for (const isBundled of [false, true]) {
   const name = isBundled ? "the bundle" : "the source";
   Deno.test(
     `a debugger pauses in the user's code and resumes the same run (${name})`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     async () => {
       await using fixture = new Fixture();
       const run = fixture.run();
@@ -205,7 +205,7 @@ for (const isBundled of [false, true]) {
         `--journal-hash=${hash}`,
         `--break-at=${idOf(3, "ping_ok")}`,
         "--inspect-port=0",
-        ...TRIES_ALL ? ["--seed-timeout=2"] : [],
+        "--seed-timeout=2",
       ], {
         cwd: fixture.folder.path,
         env: {
@@ -257,7 +257,7 @@ for (const isBundled of [false, true]) {
         );
         assert.equal(result.value, "n0 ping_ok 3");
         // A worker is normally killed after ten times its CPU limit.
-        if (TRIES_ALL && isBundled) await sleep(23_000);
+        if (isBundled) await sleep(23_000);
         inspector.send("Debugger.resume");
         // A different journal would make the exit code 1.
         assert.equal((await closed)[0], 0, await stdout);

@@ -7,7 +7,8 @@ import { fileURLToPath } from "node:url";
 import { nativeBuildOf } from "../../commands/simulate/native_build.ts";
 import { quoted } from "@glomers/flags";
 import { pythonNode } from "@glomers/test-support/nodes";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const RUN_SH = quoted([
   fileURLToPath(new URL("../../../../run.sh", import.meta.url)),

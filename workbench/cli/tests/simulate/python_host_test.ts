@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { type SimulatedRun, wordsFor } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
-import { assertMentions } from "@glomers/test-support";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 import { hostFields } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
 

@@ -16,8 +16,8 @@ import {
 } from "@glomers/search/pool";
 import { inOrder, type SeedJob, type Verdict } from "@glomers/search";
 import { relocateReplay } from "@glomers/search/shards";
-import { captured, needs, rejection } from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { captured, rejection } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const failure = (hash: string): Verdict => ({
   valid: false,

@@ -3,13 +3,12 @@ import assert from "node:assert/strict";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { linesOf } from "@glomers/common";
 import { conclusionsOf, type Sweep } from "@glomers/search/sweep";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import {
   captured,
   folderWith,
   Learner,
-  needs,
   normalized,
   RUN_SH,
   shell,

@@ -14,7 +14,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording, TRIES_ALL } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 import {
   brokenKafkaNodes,
   localCommits,
@@ -108,9 +108,7 @@ for (const [name, program] of Object.entries(correctNodes)) {
 
 Deno.test(
   "kafka: the final phase is long enough to poll a long log one message at a time",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const program = correctNodes["polls of one message"];
     const { valid, explanation } = await run(program, longLogFlags);

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { canonicalJson } from "@glomers/common";
 import { type Node } from "@glomers/maelstrom";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import fc from "@glomers/test-support/fast-check";
-import { folderWith, needs, shell } from "@glomers/test-support/system";
+import { folderWith, shell } from "@glomers/test-support/system";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { parseRun } from "../../api/options.ts";
 import { UnusableError } from "../../base/errors.ts";

@@ -5,7 +5,7 @@ import { echo } from "@glomers/solutions";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../options/flags/parse.ts";
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const MIB = 1 << 20;
 
@@ -65,17 +65,19 @@ Deno.test("memory limit: it applies to all modules together, repeatably", async 
   assert.deepEqual(await run("hoard", flags), first);
 });
 
-Deno.test("memory limit: a killed module releases its memory", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const { valid, finding, history } = await run(
-    "hoard",
-    "--node-count 2 --rate 20 --time-limit 20 --nemesis kill " +
-      "--nemesis-interval 1",
-  );
-  assert.equal(valid, true, finding);
-  assert.ok(history.filter(({ f }) => f === "kill").length > 3);
-});
+Deno.test(
+  "memory limit: a killed module releases its memory",
+  needs("TRIES=all"),
+  async () => {
+    const { valid, finding, history } = await run(
+      "hoard",
+      "--node-count 2 --rate 20 --time-limit 20 --nemesis kill " +
+        "--nemesis-interval 1",
+    );
+    assert.equal(valid, true, finding);
+    assert.ok(history.filter(({ f }) => f === "kill").length > 3);
+  },
+);
 
 Deno.test("memory limit: it is the finding if a module crashes above it", async () => {
   const { valid, finding } = await run("leak", "--node-count 1 --time-limit 1");

@@ -26,8 +26,8 @@ import {
 import {
   assertMentions,
   loadWording,
+  needs,
   NUMBERS,
-  TRIES_ALL,
 } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -155,9 +155,7 @@ Deno.test("membership: a program without support gets one request and a note, an
 
 Deno.test(
   "membership: faults can be omitted individually, so a failure shrinks to one fault",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const folder = await Deno.makeTempDir();
     const path = `${folder}/forgetful.ts`;
@@ -189,19 +187,21 @@ Deno.test(
   },
 );
 
-Deno.test("membership: the nemesis also works with real processes", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const { valid, explanation, faultCounts } = await runTest(
-    parseTestOptions(flags(
-      `--bin ${root}dev/test_support/nodes/members.ts -w lin-kv --node-count 3 ` +
-        "--concurrency 2n --time-limit 4 --rate 30 --nemesis membership " +
-        "--nemesis-interval 0.5",
-    )),
-  );
-  assert.equal(valid, true, explanation.join("\n"));
-  assert.equal(faultCounts.length, 1);
-});
+Deno.test(
+  "membership: the nemesis also works with real processes",
+  needs("TRIES=all"),
+  async () => {
+    const { valid, explanation, faultCounts } = await runTest(
+      parseTestOptions(flags(
+        `--bin ${root}dev/test_support/nodes/members.ts -w lin-kv --node-count 3 ` +
+          "--concurrency 2n --time-limit 4 --rate 30 --nemesis membership " +
+          "--nemesis-interval 0.5",
+      )),
+    );
+    assert.equal(valid, true, explanation.join("\n"));
+    assert.equal(faultCounts.length, 1);
+  },
+);
 
 // ---- without a cluster
 

@@ -22,7 +22,7 @@ import {
 import { RunError } from "@glomers/common";
 import { codeOf } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore cuont
@@ -74,7 +74,7 @@ const simulated = "--time-limit 5 --rate 20 --node-count 3 --nemesis " +
 
 Deno.test(
   "custom workload: simulate accepts the example node and rejects its buggy variants",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   async () => {
     const cwd = await folder();
     const simulate = (program: string, more: string) =>
@@ -122,23 +122,25 @@ Deno.test(
   },
 );
 
-Deno.test("custom workload: test runs it against real processes", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const cwd = await folder({
-    "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
-      `--config "${INSTALLATION}deno.json" ` +
-      `"$(dirname "$0")/max_register_node.ts"\n`,
-  });
-  await Deno.chmod(join(cwd, "node.sh"), 0o755);
-  const { code, out, err } = await workbench(
-    cwd,
-    `test -w ./max_register.ts --bin ${cwd}/node.sh --node-count 2 ` +
-      "--time-limit 2 --rate 20",
-  );
-  assert.equal(code, 0, out + err);
-  await Deno.remove(cwd, { recursive: true });
-});
+Deno.test(
+  "custom workload: test runs it against real processes",
+  needs("TRIES=all"),
+  async () => {
+    const cwd = await folder({
+      "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
+        `--config "${INSTALLATION}deno.json" ` +
+        `"$(dirname "$0")/max_register_node.ts"\n`,
+    });
+    await Deno.chmod(join(cwd, "node.sh"), 0o755);
+    const { code, out, err } = await workbench(
+      cwd,
+      `test -w ./max_register.ts --bin ${cwd}/node.sh --node-count 2 ` +
+        "--time-limit 2 --rate 20",
+    );
+    assert.equal(code, 0, out + err);
+    await Deno.remove(cwd, { recursive: true });
+  },
+);
 
 Deno.test("custom workload: each invalid file gives a clear error", async (t) => {
   const cwd = await folder({
@@ -200,36 +202,40 @@ Deno.test("custom workload: a checker can describe the faults during an operatio
   );
 });
 
-Deno.test("doc: a custom workload is described from its file", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const cwd = await folder();
-  const { out } = await workbench(cwd, "doc ./max_register.ts");
-  assert.match(out, /^### max-register\n\n.*\braise a register/);
-  assert.match(out, /^- `raise {value: integer}` → `{}`\. Raises the/m);
-  assert.match(
-    out,
-    /^- `--max-value N`: the highest value.*\b1000000\b/m,
-  );
-  const { code, err } = await workbench(cwd, "doc max-register");
-  assert.equal(code, 2);
-  assertMentions(err, "max-register", "broadcast");
-  await Deno.remove(cwd, { recursive: true });
-});
+Deno.test(
+  "doc: a custom workload is described from its file",
+  needs("TRIES=all"),
+  async () => {
+    const cwd = await folder();
+    const { out } = await workbench(cwd, "doc ./max_register.ts");
+    assert.match(out, /^### max-register\n\n.*\braise a register/);
+    assert.match(out, /^- `raise {value: integer}` → `{}`\. Raises the/m);
+    assert.match(
+      out,
+      /^- `--max-value N`: the highest value.*\b1000000\b/m,
+    );
+    const { code, err } = await workbench(cwd, "doc max-register");
+    assert.equal(code, 2);
+    assertMentions(err, "max-register", "broadcast");
+    await Deno.remove(cwd, { recursive: true });
+  },
+);
 
-Deno.test("help: the flags of built-in and custom workloads are listed", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const cwd = await folder();
-  const help = async (args: string) => (await workbench(cwd, args)).out;
-  const customHelp = await help("test -w ./max_register.ts --help");
-  assert.match(customHelp, /max-register.*\n\n +--max-value N +the highest/);
-  assert.doesNotMatch(customHelp, /--topology/);
-  assert.match(
-    await help("simulate -w broadcast --help"),
-    /broadcast.*\n\n +--topology NAME +\S/,
-  );
-  const generalHelp = await help("test --help");
-  assert.match(generalHelp, /--topology NAME +broadcast\b/);
-  await Deno.remove(cwd, { recursive: true });
-});
+Deno.test(
+  "help: the flags of built-in and custom workloads are listed",
+  needs("TRIES=all"),
+  async () => {
+    const cwd = await folder();
+    const help = async (args: string) => (await workbench(cwd, args)).out;
+    const customHelp = await help("test -w ./max_register.ts --help");
+    assert.match(customHelp, /max-register.*\n\n +--max-value N +the highest/);
+    assert.doesNotMatch(customHelp, /--topology/);
+    assert.match(
+      await help("simulate -w broadcast --help"),
+      /broadcast.*\n\n +--topology NAME +\S/,
+    );
+    const generalHelp = await help("test --help");
+    assert.match(generalHelp, /--topology NAME +broadcast\b/);
+    await Deno.remove(cwd, { recursive: true });
+  },
+);

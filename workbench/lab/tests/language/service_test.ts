@@ -1,13 +1,13 @@
 /** Tests of the problems that the editor underlines. */
 import assert from "node:assert/strict";
 import { messagingCalls } from "@glomers/exercises/service-calls";
-import { TRIES_ALL } from "@glomers/test-support";
 import {
   type CompletionOption,
   type LanguageQueries,
 } from "../../language/protocol.ts";
 import { catalog } from "../../site/lab_page.ts";
 import { languageScript } from "../../site/language_script.ts";
+import { needs } from "@glomers/test-support";
 
 let loading: Promise<LanguageQueries> | undefined;
 
@@ -20,7 +20,7 @@ async function load(): Promise<LanguageQueries> {
 }
 
 function test(name: string, check: (language: LanguageQueries) => void): void {
-  Deno.test(`language: ${name}`, { ignore: !TRIES_ALL }, async () => {
+  Deno.test(`language: ${name}`, needs("TRIES=all"), async () => {
     check(await (loading ??= load()));
   });
 }

@@ -21,7 +21,7 @@ import {
   testRun,
   write,
 } from "@glomers/test-support/browser";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -138,7 +138,7 @@ testRun(
       },
     );
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 /** An infinite loop that sleeps instead of using the CPU. */
@@ -213,7 +213,7 @@ testRun(
       });
     }
   },
-  { isForCi: true, before: inWorkers("") },
+  { ...needs("TRIES=all"), before: inWorkers("") },
 );
 
 testRun(
@@ -244,7 +244,7 @@ testRun(
       await page.getByRole("alert").waitFor({ state: "detached" });
     }
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testRun(
@@ -269,7 +269,7 @@ testRun(
       "a typing error was overwritten",
     );
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testRun(
@@ -280,7 +280,7 @@ testRun(
     assert.equal(await page.getByRole("alert").count(), 0);
   },
   // The delay is longer than the inactivity timeout.
-  { before: inWorkers("rest(6000);"), isForCi: true },
+  { before: inWorkers("rest(6000);"), ...needs("TRIES=all") },
 );
 
 testRun(
@@ -294,6 +294,6 @@ testRun(
     before: inWorkers(`addEventListener("message", ({ data }) => {
       if (data.id === 1) rest(60_000);
     });`),
-    isForCi: true,
+    ...needs("TRIES=all"),
   },
 );

@@ -10,6 +10,7 @@ import {
   write,
   wrongAnswer,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const resultOf = (page: Page) => page.locator(".check-result");
 
@@ -62,7 +63,7 @@ testPage("a check reports errors, wrong replies and passes", async (t) => {
     await page.locator(".check-console .entry").first().waitFor();
   });
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true });
+}, needs("TRIES=all"));
 
 testPage("a check explains why five retries fail stage 3c", async (t) => {
   await using site = new Site();
@@ -98,4 +99,4 @@ testPage("a check explains why five retries fail stage 3c", async (t) => {
     await check(page, "export default function () { for (;;); }");
     await resultOf(page).getByRole("alert").getByText("line 1").waitFor();
   });
-}, { isForCi: true });
+}, needs("TRIES=all"));

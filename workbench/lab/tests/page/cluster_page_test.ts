@@ -11,7 +11,7 @@ import {
   timeNow,
   until,
 } from "@glomers/test-support/browser";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -167,7 +167,7 @@ testRun(
       },
     );
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testRun(
@@ -190,5 +190,5 @@ testRun(
     await page.locator("details.log pre").getByText(/n0: .*Please echo \d+/)
       .waitFor();
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

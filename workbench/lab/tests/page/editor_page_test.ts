@@ -8,6 +8,7 @@ import {
   testRun,
   write,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 // cspell:ignore nserv
 
@@ -27,7 +28,7 @@ const test = (
       await act(page);
     },
     // Bundling the editor takes longer than most test files.
-    { ...settings, isForCi: true },
+    { ...settings, ...needs("TRIES=all") },
   );
 
 const inlineError = (page: Page) => page.locator(".sentence");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { writeReport } from "@glomers/viewer/html";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
 import { Learner } from "@glomers/test-support/system";
 import { CLEARS_QUEUE } from "./wrong_answers.ts";
@@ -95,4 +95,4 @@ testPage("the report and the lab show the terminal's path", async (t) => {
     await assertSamePath(page, text, verbose);
   });
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true });
+}, needs("TRIES=all"));

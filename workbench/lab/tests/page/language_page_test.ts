@@ -8,6 +8,7 @@ import {
   testPage,
   write,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const ILL_TYPED_ECHO = `import { type Node } from "glomers";
 export default function echo(node: Node): void {
@@ -55,7 +56,7 @@ testPage(
     await page.locator(".signature").waitFor({ state: "detached" });
     assert.deepEqual(shown.problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testPage(
@@ -68,7 +69,7 @@ testPage(
     await shown.page.getByRole("status").getByText("damaged file").waitFor();
     await passCheck(shown.page);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testPage(
@@ -103,5 +104,5 @@ testPage(
     const note = page.locator(".check-result p", { hasText: "See line" });
     assert.match(await note.innerText(), /"replicate"\. See line 6\.$/);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

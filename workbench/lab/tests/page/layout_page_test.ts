@@ -11,6 +11,7 @@ import {
 } from "@glomers/test-support/browser";
 import { withPortableImports } from "../../run/portable_imports.ts";
 import { findStep } from "../../run/routes.ts";
+import { needs } from "@glomers/test-support";
 
 const SIZES = [{ width: 1280, height: 720 }, { width: 1440, height: 900 }];
 
@@ -110,7 +111,7 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
         .evaluate((bar) => getComputedStyle(bar).backgroundColor);
     assert.notEqual(await colorOf("msgsPerOp"), await colorOf("max"));
   });
-}, { isForCi: true });
+}, needs("TRIES=all"));
 
 testPage("an exercise has room to write on a small screen", async (t) => {
   await using site = new Site();
@@ -150,4 +151,4 @@ testPage("an exercise has room to write on a small screen", async (t) => {
     await click("Show task");
     await page.locator(".exercise-task").waitFor();
   });
-}, { isForCi: true });
+}, needs("TRIES=all"));

@@ -9,6 +9,7 @@ import {
   timeNow,
   until,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const broadcast = lessons.find(({ id }) => id === "broadcast");
 
@@ -224,5 +225,5 @@ testRun(
       assert.ok(height >= 300, `${height} px`);
     });
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

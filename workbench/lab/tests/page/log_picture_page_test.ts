@@ -5,6 +5,7 @@ import {
   seek,
   testRun,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 testRun(
   "log picture: the logs follow the playhead and fit on a phone",
@@ -28,5 +29,5 @@ testRun(
     await seek(page, 0.25);
     await picture.locator("[data-node=n1][data-status=down]").waitFor();
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

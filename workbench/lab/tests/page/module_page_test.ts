@@ -15,7 +15,7 @@ import {
   seeVerdict,
   testRun,
 } from "@glomers/test-support/browser";
-import { loadWording, TRIES_ALL } from "@glomers/test-support";
+import { loadWording, needs, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -46,7 +46,7 @@ async function seeSameJournals(page: Page): Promise<void> {
   const bytes = wasmNode("id");
   const module = await WebAssembly.compile(bytes);
   const jobs = Array.from(
-    { length: TRIES_ALL ? 100 : 4 },
+    { length: sized({ quick: 4, full: 100 }) },
     (_, i) => jobOf(`${ids} --seed module/${i}`),
   );
   const answers = await performAll(page, jobs, { modules: { [NAME]: bytes } });
@@ -158,5 +158,5 @@ testRun(
       },
     );
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -6,6 +6,7 @@ import { type Page } from "playwright-core";
 import { type LogLine, type WorkerJob } from "../../run/protocol.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { perform, testRun } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const flags = "-w echo --node-count 2 --time-limit 1 --seed origins";
 const main = "mine/x.ts";
@@ -83,5 +84,5 @@ testRun(
       assert.equal(answer.failure.line, 2);
     });
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

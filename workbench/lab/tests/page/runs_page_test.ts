@@ -12,6 +12,7 @@ import {
   WORKBENCH_RUN,
   workbenchRunFiles,
 } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 testPage(
   "runs: the list shows each run's verdict and program, and can filter and delete runs",
@@ -53,5 +54,5 @@ testPage(
         }
       },
     ),
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -11,7 +11,7 @@ import {
   write,
 } from "@glomers/test-support/browser";
 import { createHash } from "node:crypto";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 import { STEPS_FILE } from "../../run/plan.ts";
 
 const wording = loadWording(import.meta.url);
@@ -174,7 +174,7 @@ testRun(
       },
     );
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testRun(
@@ -190,7 +190,7 @@ testRun(
     }`);
     await page.getByRole("spinbutton", { name: "Runs" }).waitFor();
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testRun(
@@ -223,7 +223,7 @@ testRun(
       .waitFor();
   },
   {
-    isForCi: true,
+    ...needs("TRIES=all"),
     // Shorten the inactivity timeout from 10 s to 2 s.
     before: inWorkers("") +
       "const wait = setTimeout; globalThis.setTimeout = (f, ms, ...more) => " +

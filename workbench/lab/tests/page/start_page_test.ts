@@ -9,6 +9,7 @@ import {
 } from "@glomers/test-support/browser";
 import { type LiveCaption } from "../../run/live_caption.ts";
 import { lessons } from "@glomers/lessons";
+import { needs } from "@glomers/test-support";
 
 testPage(
   "start: the live cluster can be broken and repaired, and the screen links to the lessons",
@@ -106,5 +107,5 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

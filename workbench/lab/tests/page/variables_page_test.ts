@@ -6,6 +6,7 @@ import {
   testRun,
   write,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const PROGRAM = `export default function (node) {
   const log = [];
@@ -47,5 +48,5 @@ testRun(
       assert.deepEqual(await findLowContrastText(page), []);
     }
   },
-  { viewport: { width: 1280, height: 720 }, isForCi: true },
+  { viewport: { width: 1280, height: 720 }, ...needs("TRIES=all") },
 );

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { addressOf, planOf } from "../../run/plan.ts";
 import { createLabHandler } from "../../server/server.ts";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const mine = fileURLToPath(new URL("../../../../mine/", import.meta.url));
 
@@ -58,7 +59,7 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 /** The code of a worker that has no guard, and therefore the real `fetch`. */
@@ -107,5 +108,5 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -8,6 +8,7 @@ import {
 } from "../../run/protocol.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { perform, testRun } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 /** The test steps, which share one page. Each job gets its own worker. */
 const steps: (readonly [name: string, act: (page: Page) => Promise<void>])[] =
@@ -252,5 +253,5 @@ testRun(
   async (page, t) => {
     for (const [name, act] of steps) await t.step(name, () => act(page));
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/common";
 import { makePages } from "../../server/lab.ts";
 import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
-import { loadWording, TRIES_ALL } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
@@ -60,7 +60,7 @@ Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) 
 
 Deno.test(
   "lab: rejects a missing folder, a single run's folder and invalid arguments",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   async (t) => {
     await withStore(workbenchRunFiles(), async (store) => {
       await wording.assert(t, await errorOutput(`${store}/x`), [store]);

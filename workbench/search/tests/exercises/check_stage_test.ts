@@ -14,7 +14,7 @@ import { inOrder, type Seeds } from "../../seeds.ts";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { floodGrid } from "./answers/broadcast.ts";
 import { programAt, runnerOf, stageNamed } from "./runner.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const fewSeeds = (id: string): Stage => ({ ...stageNamed(id), seeds: 3 });
 
@@ -139,15 +139,20 @@ Deno.test("checkStage: an aborted check rejects", async () => {
   );
 });
 
-Deno.test("checkStage: a failure says whether fly.io's test accepts it", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const neverReplicates = await programAt("lessons/txn/your_own.ts");
-  const stricter = await check(fewSeeds("6b"), neverReplicates);
-  assert.deepEqual([stricter.status, stricter.passesOnFlyIo], ["failed", true]);
-  const common = await check(fewSeeds("3c"), floodGrid(0));
-  assert.deepEqual([common.status, common.passesOnFlyIo], ["failed", false]);
-});
+Deno.test(
+  "checkStage: a failure says whether fly.io's test accepts it",
+  needs("TRIES=all"),
+  async () => {
+    const neverReplicates = await programAt("lessons/txn/your_own.ts");
+    const stricter = await check(fewSeeds("6b"), neverReplicates);
+    assert.deepEqual([stricter.status, stricter.passesOnFlyIo], [
+      "failed",
+      true,
+    ]);
+    const common = await check(fewSeeds("3c"), floodGrid(0));
+    assert.deepEqual([common.status, common.passesOnFlyIo], ["failed", false]);
+  },
+);
 
 Deno.test("checkStage: a passing check keeps the notes about ignored replies", async () => {
   const replyNotes = ["n0 replied twice"];

@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { type Program } from "@glomers/maelstrom";
 import { findStage } from "@glomers/exercises";
-import { TRIES_ALL } from "@glomers/test-support";
 import { checkStage, failsStage } from "../../exercises/check_stage.ts";
 import { EXTREMES } from "../../exercises/stage_jobs.ts";
 import { reduceFailure, sizeOfFailure } from "../../reduce_failure.ts";
 import { runOne } from "../../seeds.ts";
 import { wrongAnswers } from "./answers/answers.ts";
 import { cachingRunnerOf, programAt, runnerOf } from "./runner.ts";
+import { needs } from "@glomers/test-support";
 
 /** A smaller budget than a stage's, because there are so many answers. */
 const RUNS = 200;
@@ -46,7 +46,9 @@ async function assertSameFailure(id: string, program: Program): Promise<void> {
 
 for (const answer of wrongAnswers.filter((answer) => "anomaly" in answer)) {
   const { stages: [id], name, program } = answer;
-  Deno.test(`stage ${id}: the reference passes the shrunk run of "${name}"`, {
-    ignore: !TRIES_ALL && id !== "3b",
-  }, () => assertSameFailure(id, program));
+  Deno.test(
+    `stage ${id}: the reference passes the shrunk run of "${name}"`,
+    needs(id !== "3b" && "TRIES=all"),
+    () => assertSameFailure(id, program),
+  );
 }

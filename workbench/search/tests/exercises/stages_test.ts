@@ -8,7 +8,7 @@ import { type Program } from "@glomers/maelstrom";
 import { checkStage } from "../../exercises/check_stage.ts";
 import { EXTREMES } from "../../exercises/stage_jobs.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
-import { tries, TRIES_ALL } from "@glomers/test-support";
+import { needs, sized, tries } from "@glomers/test-support";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import {
   cachingRunnerOf,
@@ -20,8 +20,8 @@ import {
 const PROGRAM = "node.ts";
 
 /** Stages with limits measure a large cluster, and 7b has long runs. */
-const isSkipped = (stage: Stage): boolean =>
-  (stage.benchmark.limits !== undefined || stage.id === "7b") && !TRIES_ALL;
+const isLong = (stage: Stage): boolean =>
+  stage.benchmark.limits !== undefined || stage.id === "7b";
 
 function check(stage: Stage, program: Program): Promise<StageResult> {
   return checkStage({
@@ -55,45 +55,51 @@ for (const { exercise, stage } of allStages) {
     assert.ok((await firstFailure(stage, starter))?.explanation.length);
   });
 
-  Deno.test(`stage ${stage.id}: the reference passes with its figures`, {
-    ignore: isSkipped(stage),
-  }, async () => {
-    const result = await check(stage, await programAt(exercise.solution));
-    assertPassed(result);
-    assertFigures(result.figures!, stage.benchmark.reference);
-  });
+  Deno.test(
+    `stage ${stage.id}: the reference passes with its figures`,
+    needs(isLong(stage) && "TRIES=all"),
+    async () => {
+      const result = await check(stage, await programAt(exercise.solution));
+      assertPassed(result);
+      assertFigures(result.figures!, stage.benchmark.reference);
+    },
+  );
 }
 
 /** Returns the stages with which to test an answer. */
 const stagesOf = (ids: readonly string[]): Stage[] =>
-  ids.slice(0, TRIES_ALL ? Infinity : 1).map(stageNamed);
+  ids.slice(0, sized({ quick: 1, full: Infinity })).map(stageNamed);
 
 for (const { stages, name, program } of correctAnswers) {
   for (const stage of stagesOf(stages)) {
-    Deno.test(`stage ${stage.id}: "${name}" passes`, {
-      // A pass takes all of a stage's runs, which are long in this one.
-      ignore: isSkipped(stage) || !TRIES_ALL && stage.id === "3c",
-    }, async () => assertPassed(await check(stage, program)));
+    Deno.test(
+      `stage ${stage.id}: "${name}" passes`,
+      // A pass takes all of a stage's runs, which are long in 3c.
+      needs((isLong(stage) || stage.id === "3c") && "TRIES=all"),
+      async () => assertPassed(await check(stage, program)),
+    );
   }
 }
 
 for (const answer of wrongAnswers) {
   for (const stage of stagesOf(answer.stages)) {
-    Deno.test(`stage ${stage.id}: "${answer.name}" fails`, {
-      ignore: isSkipped(stage),
-    }, async () => {
-      if ("anomaly" in answer) {
-        const failure = await firstFailure(
-          stage,
-          answer.program,
-          answer.isRare ? stage.seeds : undefined,
-        );
-        assert.match(failure?.kinds.join() ?? "passed", answer.anomaly);
-      } else {
-        const { status, exceeded } = await check(stage, answer.program);
-        assert.equal(status, "failed");
-        assert.deepEqual(exceeded, answer.exceeded);
-      }
-    });
+    Deno.test(
+      `stage ${stage.id}: "${answer.name}" fails`,
+      needs(isLong(stage) && "TRIES=all"),
+      async () => {
+        if ("anomaly" in answer) {
+          const failure = await firstFailure(
+            stage,
+            answer.program,
+            answer.isRare ? stage.seeds : undefined,
+          );
+          assert.match(failure?.kinds.join() ?? "passed", answer.anomaly);
+        } else {
+          const { status, exceeded } = await check(stage, answer.program);
+          assert.equal(status, "failed");
+          assert.deepEqual(exceeded, answer.exceeded);
+        }
+      },
+    );
   }
 }

@@ -8,7 +8,7 @@ import { type Simulation } from "@glomers/cluster/simulation";
 import { kindsOf } from "@glomers/cluster";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import { programAt, stageNamed } from "./runner.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** The times that real processes may take to start, in ms. */
 const START_TIMES = [0, 300, 2000];
@@ -42,13 +42,15 @@ for (const { exercise, stage } of allStages) {
   for (
     const { name, program } of [reference, ...correctAnswers.filter(applies)]
   ) {
-    Deno.test(`worst case of ${stage.id}: "${name}" passes`, {
-      ignore: !TRIES_ALL && name !== reference.name,
-    }, async () => {
-      for await (const { valid, explanation } of worstCases(stage, program)) {
-        assert.equal(valid, true, explanation.join("\n"));
-      }
-    });
+    Deno.test(
+      `worst case of ${stage.id}: "${name}" passes`,
+      needs(name !== reference.name && "TRIES=all"),
+      async () => {
+        for await (const { valid, explanation } of worstCases(stage, program)) {
+          assert.equal(valid, true, explanation.join("\n"));
+        }
+      },
+    );
   }
 
   // Other mistakes need the other runs, or more runs than real time allows.

@@ -10,7 +10,7 @@ import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob, measuringJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);
@@ -59,9 +59,7 @@ for (const [flags, expected] of Object.entries(claims)) {
     `fuzz claims: ${flags} permits exactly these faults: ${
       expected.join(", ") || "none"
     }`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     async () => {
       assert.deepEqual(
         faultsIn(await runsOf(counter, `-w g-counter ${flags}`, 40)),

@@ -19,7 +19,7 @@ import { inOrder } from "../../seeds.ts";
 import { type SeedJob, verdictOf } from "../../verdict.ts";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import fc from "@glomers/test-support/fast-check";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 interface Explored {
   readonly search: ExhaustiveSearch;
@@ -149,20 +149,22 @@ const tinyCases: readonly [string, Program, string, Partial<Bounds>][] = [
 ];
 
 for (const [name, program, flags, bounds] of tinyCases) {
-  Deno.test(`exhaustive: the reduction keeps every outcome, with ${name}`, {
-    ignore: !TRIES_ALL,
-  }, async () => {
-    const reduced = await explore(program, flags, bounds, {
-      ignoresFailures: true,
-    });
-    const full = await explore(program, flags, bounds, {
-      ignoresFailures: true,
-      isReduced: false,
-    });
-    assert.deepEqual(new Set(reduced.outcomes), new Set(full.outcomes));
-    assert.ok(reduced.outcomes.length < full.outcomes.length);
-    assert.ok(new Set(reduced.outcomes).size > 4);
-  });
+  Deno.test(
+    `exhaustive: the reduction keeps every outcome, with ${name}`,
+    needs("TRIES=all"),
+    async () => {
+      const reduced = await explore(program, flags, bounds, {
+        ignoresFailures: true,
+      });
+      const full = await explore(program, flags, bounds, {
+        ignoresFailures: true,
+        isReduced: false,
+      });
+      assert.deepEqual(new Set(reduced.outcomes), new Set(full.outcomes));
+      assert.ok(reduced.outcomes.length < full.outcomes.length);
+      assert.ok(new Set(reduced.outcomes).size > 4);
+    },
+  );
 }
 
 Deno.test("exhaustive: the failing schedule is the shortest, and simulate replays it", async () => {

@@ -11,7 +11,7 @@ import { drawJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { sequentialRunner } from "@glomers/test-support/runs";
-import { tries, TRIES_ALL } from "@glomers/test-support";
+import { needs, tries } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace([
@@ -55,9 +55,7 @@ const clientEvents = ({ history }: Simulation) =>
 for (const [name, program, flags] of subjects) {
   Deno.test(
     `fuzzer: the recorded script reproduces every message of a run of ${name}`,
-    {
-      ignore: !TRIES_ALL && name === "Kafka",
-    },
+    needs(name === "Kafka" && "TRIES=all"),
     async () => {
       let steps = 0;
       for (let number = 1; number <= tries(100); number++) {
@@ -144,25 +142,29 @@ const watchful = (timeout: number): Program => (node) => {
   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
 };
 
-Deno.test("fuzzer: the faults follow the program's own timeout", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  for (const timeout of [150, 2000]) {
-    const [first, second, ...later] = await search(
-      watchful(timeout),
-      "-w echo --node-count 2",
-      12,
-    );
-    const [reaction] = first.verdict.adversary?.timeScales ?? [];
-    assert.ok(
-      0.8 * timeout < reaction && reaction < 1.3 * timeout,
-      `${reaction}`,
-    );
-    assert.equal(second.job.faultPlan?.timeScale, undefined);
-    const scale = median(later.map(({ job }) => job.faultPlan?.timeScale ?? 0));
-    assert.ok(timeout / 4 < scale && scale < 2 * timeout, `${scale}`);
-  }
-});
+Deno.test(
+  "fuzzer: the faults follow the program's own timeout",
+  needs("TRIES=all"),
+  async () => {
+    for (const timeout of [150, 2000]) {
+      const [first, second, ...later] = await search(
+        watchful(timeout),
+        "-w echo --node-count 2",
+        12,
+      );
+      const [reaction] = first.verdict.adversary?.timeScales ?? [];
+      assert.ok(
+        0.8 * timeout < reaction && reaction < 1.3 * timeout,
+        `${reaction}`,
+      );
+      assert.equal(second.job.faultPlan?.timeScale, undefined);
+      const scale = median(
+        later.map(({ job }) => job.faultPlan?.timeScale ?? 0),
+      );
+      assert.ok(timeout / 4 < scale && scale < 2 * timeout, `${scale}`);
+    }
+  },
+);
 
 /** Finds the bug of `racyIds` and shrinks it within a budget. */
 async function shrunkRace(runs: number) {

@@ -7,8 +7,8 @@ import { setTimeout } from "node:timers/promises";
 import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "../../pool/seed_pool.ts";
 import { afterCpuTime, startCpuStopwatch } from "../../pool/cpu_time.ts";
-import { folderWith, needs } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** Runs a shell command, and returns whether a CPU limit in seconds ends it. */
 async function reachesLimit(code: string, limit: number): Promise<boolean> {
@@ -40,9 +40,7 @@ Deno.test({
 
 Deno.test(
   "seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const [waiting, looping, idle] = await Promise.all([
       reachesLimit("exec sleep 2", 1),

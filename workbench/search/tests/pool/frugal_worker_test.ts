@@ -3,26 +3,33 @@ import { fileURLToPath } from "node:url";
 import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "../../pool/seed_pool.ts";
 import { knownFlags, v8Flags } from "../../pool/worker_flags.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
-Deno.test("a worker that saves memory performs the same run as any other", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const program = fileURLToPath(
-    new URL("../../../../echo.ts", import.meta.url),
-  );
-  const flags = "-w echo --time-limit 1 --seed x --program".split(" ");
-  const run = parseRun([...flags, program]);
-  const hashes = [];
-  for (const savesMemory of [false, true]) {
-    const options = { programs: [program], size: 1, timeout: 60, savesMemory };
-    await using pool = new SeedPool(options);
-    const { valid, hash } = await pool.run({ run, want: "hash" });
-    assert.equal(valid, true);
-    hashes.push(hash);
-  }
-  assert.equal(hashes[0], hashes[1]);
-});
+Deno.test(
+  "a worker that saves memory performs the same run as any other",
+  needs("TRIES=all"),
+  async () => {
+    const program = fileURLToPath(
+      new URL("../../../../echo.ts", import.meta.url),
+    );
+    const flags = "-w echo --time-limit 1 --seed x --program".split(" ");
+    const run = parseRun([...flags, program]);
+    const hashes = [];
+    for (const savesMemory of [false, true]) {
+      const options = {
+        programs: [program],
+        size: 1,
+        timeout: 60,
+        savesMemory,
+      };
+      await using pool = new SeedPool(options);
+      const { valid, hash } = await pool.run({ run, want: "hash" });
+      assert.equal(valid, true);
+      hashes.push(hash);
+    }
+    assert.equal(hashes[0], hashes[1]);
+  },
+);
 
 Deno.test("a flag that V8 lacks is omitted", () => {
   const known = "--max-semi-space-size=8";

@@ -6,7 +6,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { journalLine, type StateStep } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { NodeScope } from "@glomers/cluster/simulation";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import {
   folderWith,
   Learner,
@@ -133,9 +133,7 @@ for (
 ) {
   Deno.test(
     `library copy: an edited copy that is imported ${how} is simulated`,
-    {
-      ignore: how !== "by name" && !TRIES_ALL,
-    },
+    needs(how !== "by name" && "TRIES=all"),
     async () => {
       const { valid, text } = await runEcho(imports, copyWith(additions));
       assert.equal(valid, false);
@@ -168,9 +166,7 @@ Deno.test("library copy: an exception in the copy is the node's failure", async 
 
 Deno.test(
   "library copy: stages and searches use an edited copy, and name it once",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
@@ -199,9 +195,7 @@ const releases = [...Deno.readDirSync(`${INSTALLATION}tests/released`)]
 for (const commit of releases) {
   Deno.test(
     `library copy: that of ${commit} is simulated until it is overwritten`,
-    {
-      ignore: !TRIES_ALL,
-    },
+    needs("TRIES=all"),
     async () => {
       const imports = 'import "./helper/maelstrom.ts";';
       const old = copyOfRelease(commit);

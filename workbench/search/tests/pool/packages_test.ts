@@ -1,7 +1,7 @@
 /** Programs that import packages from their own `node_modules`. */
 import assert from "node:assert/strict";
-import { assertMentions } from "@glomers/test-support";
-import { folderWith, needs, shell } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
+import { folderWith, shell } from "@glomers/test-support/system";
 import { runWith } from "../../exercises/stage_jobs.ts";
 import { SeedPool } from "../../pool/seed_pool.ts";
 

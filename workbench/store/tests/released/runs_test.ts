@@ -4,10 +4,10 @@ import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type CheckResult } from "@glomers/checkers/history";
 import { type TestResult } from "@glomers/cluster";
-import { TRIES_ALL } from "@glomers/test-support";
 import { CheckFolder } from "@glomers/test-support/system";
 import { storedOptions } from "../../api/mod.ts";
 import { readStoredRun } from "../../stored_run.ts";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const linKv = `${root}tests/released/9ad586c/lin-kv`;
@@ -35,9 +35,7 @@ const runs = [
 for (const { of, name, operations, messages } of runs) {
   Deno.test(
     `released: a run of ${of} renders fully and keeps its verdict, ${name}`,
-    {
-      ignore: !TRIES_ALL && of !== runs[0].of,
-    },
+    needs(of !== runs[0].of && "TRIES=all"),
     async () => {
       const folder = `${root}tests/released/${of}/${name}`;
       const run = await readStoredRun(folder);

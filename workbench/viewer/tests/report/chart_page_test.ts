@@ -7,6 +7,7 @@ import {
   simulateAndStore,
   testPage,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const NARROW = { width: 1000, height: 900 };
 
@@ -40,7 +41,7 @@ testPage(
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testPage(
@@ -75,5 +76,5 @@ testPage(
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { CheckFolder } from "@glomers/test-support/system";
 import { history, op } from "@glomers/test-support/histories";
 import { show, testPage } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const both = (x: unknown, y: unknown) => [["r", 0, x], ["r", 1, y]];
 
@@ -75,6 +76,6 @@ for (const { model, events, seen } of cases) {
       }
       assert.deepEqual(shown.problems, []);
     },
-    { isForCi: true },
+    needs("TRIES=all"),
   );
 }

@@ -23,7 +23,7 @@ import {
   simulateAndStore,
   testPage,
 } from "@glomers/test-support/browser";
-import { triedOf } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 
 const test = (name: string, perform: () => Promise<void>) =>
   testPage(`report: ${name}`, perform);
@@ -188,7 +188,7 @@ testPage(
     assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 test("on a phone, the cluster precedes the timeline and nothing overflows the page", async () => {
@@ -231,7 +231,7 @@ testPage(
     await selectionPanel(page).locator("[data-f=echo]").waitFor();
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 // --------------------------------------------------------- all workloads

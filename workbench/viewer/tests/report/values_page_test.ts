@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { CheckFolder } from "@glomers/test-support/system";
 import { history, op } from "@glomers/test-support/histories";
 import { show, testPage } from "@glomers/test-support/browser";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -34,5 +34,5 @@ testPage(
     assert.doesNotMatch(text, /NaN|\?|nodes/);
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

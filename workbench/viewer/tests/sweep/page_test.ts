@@ -9,6 +9,7 @@ import {
 import { folderWith } from "@glomers/test-support/system";
 import { renderSweep } from "../../sweep/render_sweep.ts";
 import { initialFilter, mainAxis, seriesOf } from "../../sweep/series.ts";
+import { needs } from "@glomers/test-support";
 
 const MARKUP = "</script><img src=x><!--";
 const axes = [
@@ -82,5 +83,5 @@ testPage(
     );
     assert.deepEqual([...problems, ...await findLowContrastText(page)], []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

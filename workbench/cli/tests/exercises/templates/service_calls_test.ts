@@ -2,14 +2,11 @@
 import assert from "node:assert/strict";
 import { allStages, findStage } from "@glomers/exercises";
 import { type LanguageId, libraryCall } from "@glomers/exercises/service-calls";
-import {
-  Learner,
-  needs,
-  TOOLS_BY_LANGUAGE,
-} from "@glomers/test-support/system";
+import { Learner, TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
 import { formatTask } from "../../../commands/exercises/stage_text.ts";
 import { languages } from "../../../project/languages.ts";
 import { TemporaryProject } from "./project.ts";
+import { needs } from "@glomers/test-support";
 
 /** A program that uses some expressions, and the command that verifies it. */
 interface Probe {

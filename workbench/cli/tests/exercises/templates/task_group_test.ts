@@ -1,7 +1,8 @@
 /** The Python library's handling of errors that a task group has wrapped. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { Learner, needs } from "@glomers/test-support/system";
+import { Learner } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const TIMEOUT = 'RPCError(0, "no reply")';
 

@@ -10,9 +10,9 @@ import { languages } from "../../../project/languages.ts";
 import { stageJob } from "@glomers/search/exercises";
 import { type Verdict } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { needs, TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
+import { TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
 import { fixture, TemporaryProject } from "./project.ts";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 type Body = Readonly<Record<string, unknown>>;
 
@@ -180,22 +180,24 @@ for (const language of languages.filter(({ toolchain }) => toolchain)) {
   });
 }
 
-Deno.test("the README's example compiles in each TypeScript starter", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  using project = new TemporaryProject(
-    languages.find(({ id }) => id === "typescript")!,
-  );
-  const [imports, ...statements] = project.readExample("ts").split("\n");
-  const example = `const example = async (peer: string) => {
+Deno.test(
+  "the README's example compiles in each TypeScript starter",
+  needs("TRIES=all"),
+  async () => {
+    using project = new TemporaryProject(
+      languages.find(({ id }) => id === "typescript")!,
+    );
+    const [imports, ...statements] = project.readExample("ts").split("\n");
+    const example = `const example = async (peer: string) => {
     ${statements.join("\n")}
   };`;
-  const programs: string[] = [];
-  for (const { id } of exercises) {
-    const source = project.readSource(id)
-      .replace(/^export default .*\n/m, `${imports}\n$&${example}\n`);
-    assert.ok(source.includes(example));
-    programs.push(await project.build(id, source));
-  }
-  project.assertSucceeds([Deno.execPath(), "check", ...programs]);
-});
+    const programs: string[] = [];
+    for (const { id } of exercises) {
+      const source = project.readSource(id)
+        .replace(/^export default .*\n/m, `${imports}\n$&${example}\n`);
+      assert.ok(source.includes(example));
+      programs.push(await project.build(id, source));
+    }
+    project.assertSucceeds([Deno.execPath(), "check", ...programs]);
+  },
+);

@@ -6,10 +6,10 @@ import { type Node, type Program } from "@glomers/maelstrom";
 import { echo } from "@glomers/solutions";
 import { reduceFailure, sizeOfFailure } from "@glomers/search/explain";
 import { runTest } from "@glomers/store/run";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { wasmNode } from "@glomers/test-support/nodes";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { folderWith, needs } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
 import {
   AssertionWatcher,
   reportsAssertion,

@@ -5,12 +5,12 @@ import { Packet } from "../../../network/journal.ts";
 import { ProcessNode } from "../../../hosts/process/process_node.ts";
 import { StoredFile } from "@glomers/store";
 import { Watchdog } from "../../../hosts/process/watchdog.ts";
-import { needs, until } from "@glomers/test-support/system";
+import { until } from "@glomers/test-support/system";
 import {
   assertMentions,
   loadWording,
+  needs,
   NUMBERS,
-  TRIES_ALL,
 } from "@glomers/test-support";
 
 // cspell:ignore grüße
@@ -146,9 +146,7 @@ Deno.test("process: only the first invalid line is reported", (t) =>
 
 Deno.test(
   "process: input for a node that does not read is buffered up to a limit",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   (t) =>
     withNode("deaf", async (node, events) => {
       assert.equal(await events.type(), "ready");

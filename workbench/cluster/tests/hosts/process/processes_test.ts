@@ -3,9 +3,9 @@ import { fileURLToPath } from "node:url";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { type TestResult } from "../../../run/test_result.ts";
 import { runTest } from "@glomers/store/run";
-import { isAlive, needs, read, until } from "@glomers/test-support/system";
+import { isAlive, read, until } from "@glomers/test-support/system";
 import { Interrupted } from "../../../run/lifecycle.ts";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -90,7 +90,7 @@ Deno.test("processes: a message with another node's src ends the run", async () 
 
 Deno.test(
   "processes: a flood ends the run",
-  { ignore: !TRIES_ALL },
+  needs("TRIES=all"),
   async () => {
     assertMentions(errorOf(await bad("flood")), "n0");
   },

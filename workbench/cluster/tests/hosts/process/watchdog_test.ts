@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { triedOf } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 import { signalGroup, Watchdog } from "../../../hosts/process/watchdog.ts";
 import {
   childrenOf,
   isAlive,
   lineIn,
-  needs,
   splitArguments,
   until,
 } from "@glomers/test-support/system";

@@ -1,9 +1,10 @@
 /** Compares runs with and without the buffer for frequent system calls. */
 import assert from "node:assert/strict";
-import { needs, RUNTIMES, tracedRun } from "@glomers/test-support/system";
+import { RUNTIMES, tracedRun } from "@glomers/test-support/system";
 import { openTracer, simulate } from "../../../api/run.ts";
 import { journalLine } from "../../../network/journal.ts";
 import { type SimulatedRun } from "../../../options/run_options.ts";
+import { needs } from "@glomers/test-support";
 
 /** Returns the messages and logs of a run, and the number of its stops. */
 async function observe(run: SimulatedRun, mayBuffer: boolean) {

@@ -1,6 +1,6 @@
 /** Tests how the tracer handles the errors of its own calls to glibc. */
 import assert from "node:assert/strict";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 Deno.test(
   "tracer: an overwritten errno does not end a run, but a lasting error does",

@@ -10,7 +10,7 @@ import {
   testWithC,
   until,
 } from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const RUN_SH = fileURLToPath(new URL("../../../../../run.sh", import.meta.url));
 
@@ -67,7 +67,7 @@ for (
     assert.equal(code, 2, text);
     assertMentions(text, cause, "node n0");
     assert.match(text, new RegExp(` test .*--bin .*-- ${scenario}`));
-  }, { isSlow: true });
+  }, needs("TRIES=all"));
 }
 
 for (
@@ -85,7 +85,7 @@ for (
       assert.equal(code, exitCode, text);
       assert.equal(/vmsplice/.test(text), namesCall, text);
     },
-    { isSlow: scenario !== "needs-splice" },
+    needs(scenario !== "needs-splice" && "TRIES=all"),
   );
 }
 

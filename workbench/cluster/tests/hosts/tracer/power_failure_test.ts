@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { parseSimulateOptions } from "@glomers/cli/commands";
-import { TRIES_ALL } from "@glomers/test-support";
 import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
 import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../../clock/scheduler.ts";
@@ -11,6 +10,7 @@ import { type DataLoss } from "../../../disk/data_loss.ts";
 import { type KillKind } from "../../../disk/kill_kind.ts";
 import { Packet } from "../../../network/journal.ts";
 import { LogBudget } from "../../../hosts/output/log_limit.ts";
+import { sized } from "@glomers/test-support";
 
 // cspell:ignore xyyyyyy
 
@@ -194,9 +194,10 @@ const NAMED_RULES: readonly (readonly [string, string, string[], string[]])[] = 
 ];
 
 for (
-  const [name, operations, onExt4, others] of TRIES_ALL
-    ? NAMED_RULES
-    : NAMED_RULES.slice(0, 2)
+  const [name, operations, onExt4, others] of sized({
+    quick: NAMED_RULES.slice(0, 2),
+    full: NAMED_RULES,
+  })
 ) {
   testWithC(`power failure: ext4 and posix after ${name}`, async () => {
     await assertOutcomes([[operations]], onExt4, "--file-system ext4");

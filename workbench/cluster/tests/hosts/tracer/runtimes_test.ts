@@ -5,11 +5,11 @@ import { type FailingRun, type Seeds } from "@glomers/search";
 import { reduceFailure, sizeOfFailure } from "@glomers/search/explain";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import {
-  needs,
   type RuntimeName,
   RUNTIMES,
   tracedRun,
 } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** The runtimes that start quickly enough to be shrunk by default. */
 const QUICK_TO_START: readonly RuntimeName[] = ["Rust"];

@@ -1,6 +1,6 @@
 /** Tests the filter that selects the system calls at which a program stops. */
 import assert from "node:assert/strict";
-import { needs } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 const RETURN = 0x06;
 const TRACE = 0x7ff00000;

@@ -1,7 +1,7 @@
 /** Tests the model of power failures against SQLite, through Python. */
 import assert from "node:assert/strict";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
-import { needs, pythonNode, tracedRun } from "@glomers/test-support/system";
+import { assertMentions, needs, sized } from "@glomers/test-support";
+import { pythonNode, tracedRun } from "@glomers/test-support/system";
 import { simulate } from "../../../run/run.ts";
 import { type TestResult } from "../../../run/test_result.ts";
 
@@ -10,7 +10,7 @@ const NODE = pythonNode("sqlite_node.py", "-S");
 /** A load under which many kills interrupt a commit. */
 const FLAGS = "-w g-set --node-count 1 --rate 40 --time-limit 3 --disk " +
   "--disk-latency 5 --nemesis kill --nemesis-schedule random --nemesis-interval 0.3";
-const SEEDS = TRIES_ALL ? 10 : 1;
+const SEEDS = sized({ quick: 1, full: 10 });
 
 async function run(seed: number, pragmas: string): Promise<TestResult> {
   const options = tracedRun(NODE, `${FLAGS} --seed ${seed} ${pragmas}`.trim());
@@ -23,7 +23,7 @@ for (
   const [mode, pragmas] of [
     ["its default mode", ""],
     ["WAL mode", "-- journal_mode=WAL synchronous=FULL"],
-    ...(TRIES_ALL ? ["posix", "ext4"] : []).flatMap((name) => [
+    ...sized({ quick: [], full: ["posix", "ext4"] }).flatMap((name) => [
       [`EXTRA mode on ${name}`, `--file-system ${name} -- synchronous=EXTRA`],
       [
         `WAL mode on ${name}`,

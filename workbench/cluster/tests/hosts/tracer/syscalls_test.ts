@@ -5,7 +5,7 @@ import { parseSimulateOptions } from "@glomers/cli/commands";
 import { UnsupportedError } from "../../../base/errors.ts";
 import { simulate } from "../../../run/run.ts";
 import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const KILLS = "--time-limit 10 --nemesis kill --nemesis-interval 1";
 
@@ -180,7 +180,7 @@ for (
       assert.ok(delays.length >= 8, `${delays}`);
       assert.ok(Math.max(...delays) <= 11, `${delays}`);
     },
-    { isSlow: way !== "poll" },
+    needs(way !== "poll" && "TRIES=all"),
   );
 }
 

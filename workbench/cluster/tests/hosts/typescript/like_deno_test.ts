@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const FILES: Readonly<Record<string, string>> = {
   "deno.json": '{ "imports": { "@/": "./" } }',
@@ -34,9 +34,7 @@ const FILES: Readonly<Record<string, string>> = {
 
 Deno.test(
   "a simulated program has the imports, globals and console of a process",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const cwd = await Deno.makeTempDir();
     try {

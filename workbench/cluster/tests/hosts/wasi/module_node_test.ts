@@ -11,9 +11,9 @@ import {
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
 import { parseRun } from "../../../options/flags/parse.ts";
 import { simulate as simulateRun } from "../../../run/run.ts";
-import { needs, rejection } from "@glomers/test-support/system";
+import { rejection } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, needs, sized } from "@glomers/test-support";
 import { explainHashMismatch, NOT_DETERMINISTIC } from "@glomers/search/pool";
 
 /** Passes a test a function that runs a small module and hashes its journal. */
@@ -41,13 +41,11 @@ async function withModule(
 
 Deno.test(
   "module: a seed is reproducible even if nodes are killed while they read or wait",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withModule("id", async (run) => {
       const hashes = new Set<string | undefined>();
-      const count = TRIES_ALL ? 100 : 5;
+      const count = sized({ quick: 5, full: 100 });
       for (let seed = 0; seed < count; seed++) {
         const flags = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +
           "--nemesis kill,pause,partition --nemesis-interval 1 " +
@@ -68,16 +66,18 @@ for (
     ["crash", "n0", "RuntimeError: unreachable"],
   ] as const
 ) {
-  Deno.test(`module: a misbehaving node gets an explanation (${habit})`, {
-    ignore: !TRIES_ALL,
-  }, () =>
-    withModule(habit, async (run) => {
-      const { valid, explanation } = await run(
-        "-w echo --node-count 1 --time-limit 1 --seed one",
-      );
-      assert.equal(valid, false);
-      assertMentions(explanation.join("\n"), ...facts);
-    }));
+  Deno.test(
+    `module: a misbehaving node gets an explanation (${habit})`,
+    needs("TRIES=all"),
+    () =>
+      withModule(habit, async (run) => {
+        const { valid, explanation } = await run(
+          "-w echo --node-count 1 --time-limit 1 --seed one",
+        );
+        assert.equal(valid, false);
+        assertMentions(explanation.join("\n"), ...facts);
+      }),
+  );
 }
 
 Deno.test("module: a loop that only yields is a limit of the simulator", async () => {
@@ -91,9 +91,7 @@ Deno.test("module: a loop that only yields is a limit of the simulator", async (
 
 Deno.test(
   "module: a node that never waits reaches the time limit without hanging the search",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   () =>
     withModule("spin", async (_, file) => {
       const message = await rejection(() =>

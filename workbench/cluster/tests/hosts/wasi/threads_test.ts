@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { buildProgram } from "@glomers/cli/commands";
-import { needs } from "@glomers/test-support/system";
 import { parseRun } from "../../../options/flags/parse.ts";
 import { patchModule } from "../../../hosts/wasi/patch_module.ts";
 import { simulate } from "../../../run/run.ts";
+import { needs } from "@glomers/test-support";
 
 const SOURCE = new URL(
   "../../../../../dev/test_support/nodes/wasi_features/threads.rs",

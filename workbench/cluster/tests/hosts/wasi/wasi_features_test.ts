@@ -5,8 +5,7 @@ import { buildProgram } from "@glomers/cli/commands";
 import { DUPLICATE_IDS_NOTE } from "../../../hosts/wasi/wasi_notes.ts";
 import { simulate } from "../../../run/run.ts";
 import { parseRun } from "../../../options/flags/parse.ts";
-import { assertMentions } from "@glomers/test-support";
-import { needs } from "@glomers/test-support/system";
+import { assertMentions, needs } from "@glomers/test-support";
 
 type Language = "go" | "rs";
 

@@ -1,6 +1,7 @@
 /** A browser test of the exceptions that fail a stage. */
 import assert from "node:assert/strict";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const echoWith = (task: string): string =>
   `export default function (node) {
@@ -29,5 +30,5 @@ testPage(
     await check('node.linKv.cas("missing", 1, 2)', "passed");
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

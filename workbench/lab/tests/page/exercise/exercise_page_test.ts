@@ -12,6 +12,7 @@ import {
   write,
   wrongAnswer,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const button = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true });
@@ -154,7 +155,7 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testPage("exercise: work is not lost or revealed by accident", async (t) => {
@@ -250,4 +251,4 @@ testPage("exercise: work is not lost or revealed by accident", async (t) => {
     await seeCode(page, "does not fit at first");
   });
   assert.deepEqual(problems, []);
-}, { isForCi: true });
+}, needs("TRIES=all"));

@@ -4,8 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { launch } from "puppeteer-core";
-import { needs, onPath } from "@glomers/test-support/system";
+import { onPath } from "@glomers/test-support/system";
 import { Site } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const ANSWER = "export default (node) => node.serve('echo', " +
   "{ echo: ({ echo }) => ({ type: 'echo_ok', echo }) });";

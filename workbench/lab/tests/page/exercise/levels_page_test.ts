@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { FLY_IO_CREDIT } from "@glomers/search/exercises";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 const NEVER_REPLICATES = `export default function (node) {
   const store = new Map();
@@ -51,5 +52,5 @@ testPage(
     ]);
     assert.deepEqual(problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

@@ -8,6 +8,7 @@ import {
   write,
 } from "@glomers/test-support/browser";
 import { LOSES_UPDATE } from "../wrong_answers.ts";
+import { needs } from "@glomers/test-support";
 
 testPage(
   "a phone shows the verdict of a failure with a long path",
@@ -30,7 +31,7 @@ testPage(
     assert(verdict.y + verdict.height <= pane.y + pane.height);
     assert.deepEqual(shown.problems, []);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );
 
 testPage("a phone shows the whole title of the next stage", async () => {
@@ -45,4 +46,4 @@ testPage("a phone shows the whole title of the next stage", async () => {
   const overflow = await page.locator(".exercise-next a")
     .evaluate((link) => link.scrollWidth - link.clientWidth);
   assert.equal(overflow, 0);
-}, { isForCi: true });
+}, needs("TRIES=all"));

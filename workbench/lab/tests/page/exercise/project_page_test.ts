@@ -9,7 +9,7 @@ import {
   write,
 } from "@glomers/test-support/browser";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 /** An answer without a shebang line, a name or a call of `run`. */
 const ECHO = `export default function (node) {
@@ -97,10 +97,10 @@ testPage("project: the answers work outside the browser", async (t) => {
 
   await t.step({
     name: "the answers pass their stages",
-    ignore: !TRIES_ALL,
+    ...needs("TRIES=all"),
     async fn() {
       await succeed('"$GLOMERS" 1 --jobs 1', root);
       await succeed('"$GLOMERS" 3a --jobs 1', root);
     },
   });
-}, { isForCi: true, tools: ["unzip"] });
+}, needs("unzip", "TRIES=all"));

@@ -11,6 +11,7 @@ import {
   write,
   wrongAnswer,
 } from "@glomers/test-support/browser";
+import { needs } from "@glomers/test-support";
 
 /** Defines a test that opens stage 3c with empty storage. */
 function test(
@@ -24,7 +25,7 @@ function test(
     await editor(shown.page).waitFor();
     await perform(shown.page, t);
     assert.deepEqual(shown.problems, []);
-  }, { isForCi: true });
+  }, needs("TRIES=all"));
 }
 
 const button = (page: Page, name: string): Locator =>

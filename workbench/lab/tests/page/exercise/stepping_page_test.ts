@@ -1,7 +1,7 @@
 /** Browser tests of stepping through a failure beside the code. */
 import assert from "node:assert/strict";
 import { type Locator, type Page } from "playwright-core";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import {
   editor,
   show,
@@ -151,7 +151,7 @@ testPage("a learner steps through a failure", async (t) => {
     assert.equal(JSON.parse(await valueOf(page, "seen")).length, 1);
   });
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true });
+}, needs("TRIES=all"));
 
 testPage("a failure of stage 5b can be inspected", async (t) => {
   await using site = new Site();
@@ -182,7 +182,7 @@ testPage("a failure of stage 5b can be inspected", async (t) => {
     assert.equal(await panelOf(page).count(), 0);
   });
   assert.deepEqual(shown.problems, []);
-}, { isForCi: true });
+}, needs("TRIES=all"));
 
 testPage("a wrong count does not blame the line that reads it", async () => {
   await using site = new Site();
@@ -191,7 +191,7 @@ testPage("a wrong count does not blame the line that reads it", async () => {
   await check(page, OVERWRITES_COUNT);
   await page.locator("[data-finding=wrong]").waitFor();
   assert.equal(await page.locator(".finding button.link").count(), 0);
-}, { isForCi: true });
+}, needs("TRIES=all"));
 
 testPage(
   "a failure opens on the step that overwrote a value",
@@ -204,5 +204,5 @@ testPage(
     assert.match(marked, /await kv\.write/);
     assert.match(await panelOf(page).innerText(), /write/);
   },
-  { isForCi: true },
+  needs("TRIES=all"),
 );

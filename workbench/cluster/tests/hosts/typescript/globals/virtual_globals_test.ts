@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "@glomers/test-support/guarded-program";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../../../", import.meta.url));
 
@@ -105,9 +105,7 @@ Deno.test("virtual globals: every clock shows the virtual time", () =>
 
 Deno.test(
   "virtual globals: random values differ between nodes and restarts, and a seed repeats them",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const sources = [
       "Math.random()",
@@ -191,34 +189,38 @@ Deno.test("virtual globals: a module may wait at its top level, for a timer or f
   assert.equal(valid, true, explanation.join("\n"));
 });
 
-Deno.test("virtual globals: a search names a shared package once", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(
-      file,
-      `import { join } from "npm:pathe@2.0.3";${places["a handler"]("join()")}`,
-    );
-    const flags = `-w echo --program ${file} --time-limit 1 --seeds 6`;
-    const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        ...LOCK_FLAGS,
-        "-A",
-        "glomers.ts",
-        "simulate",
-        ...flags.split(" "),
-      ],
-      cwd: root,
-    }).output();
-    const text = new TextDecoder().decode(stderr);
-    assert.equal(code, 0, text);
-    assert.equal(text.match(/npm:pathe/g)?.length, 1, text);
-  } finally {
-    await Deno.remove(file);
-  }
-});
+Deno.test(
+  "virtual globals: a search names a shared package once",
+  needs("TRIES=all"),
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      await Deno.writeTextFile(
+        file,
+        `import { join } from "npm:pathe@2.0.3";${
+          places["a handler"]("join()")
+        }`,
+      );
+      const flags = `-w echo --program ${file} --time-limit 1 --seeds 6`;
+      const { code, stderr } = await new Deno.Command(Deno.execPath(), {
+        args: [
+          "run",
+          ...LOCK_FLAGS,
+          "-A",
+          "glomers.ts",
+          "simulate",
+          ...flags.split(" "),
+        ],
+        cwd: root,
+      }).output();
+      const text = new TextDecoder().decode(stderr);
+      assert.equal(code, 0, text);
+      assert.equal(text.match(/npm:pathe/g)?.length, 1, text);
+    } finally {
+      await Deno.remove(file);
+    }
+  },
+);
 
 Deno.test("virtual globals: each node has its own global event listeners", () =>
   assertChecksPass(

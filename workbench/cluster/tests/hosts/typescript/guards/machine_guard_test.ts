@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "@glomers/test-support/guarded-program";
-import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
@@ -116,9 +116,7 @@ Deno.test("machine guard: nondeterministic APIs are blocked, however they are re
 for (const [place, programOf] of Object.entries(places)) {
   Deno.test(
     `machine guard: using the network in ${place} reports the alternative`,
-    {
-      ignore: !TRIES_ALL && place !== "a handler",
-    },
+    needs(place !== "a handler" && "TRIES=all"),
     async (t) => {
       const message = await wording.rejects(
         t,
@@ -230,9 +228,7 @@ Deno.test("machine guard: APIs that are nondeterministic but harmless work", asy
 
 Deno.test(
   "machine guard: a caught guard error is reported only if the run fails",
-  {
-    ignore: !TRIES_ALL,
-  },
+  needs("TRIES=all"),
   async () => {
     const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
     for (const place of ["import", "a handler"]) {

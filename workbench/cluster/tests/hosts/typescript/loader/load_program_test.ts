@@ -12,7 +12,7 @@ import { NodeScope } from "../../../../hosts/typescript/globals/node_scope.ts";
 import { type LoadedProgram } from "../../../../hosts/typescript/loader/loaded_program.ts";
 import { loadProgramFile } from "@glomers/search/worker";
 import fc from "@glomers/test-support/fast-check";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -221,35 +221,37 @@ for (const [name, files] of Object.entries(programs)) {
     assertLikeEngine(files));
 }
 
-Deno.test("loader: any graph of modules is evaluated in the engine's order", {
-  ignore: !TRIES_ALL,
-}, async () => {
-  const SIZE = 5;
-  const imports = fc.uniqueArray(fc.nat(SIZE - 1), { maxLength: 3 });
-  const graphs = fc.array(imports, { minLength: SIZE, maxLength: SIZE });
-  const moduleOf = (targets: readonly number[], id: number) =>
-    `import { log } from "./log.js";
+Deno.test(
+  "loader: any graph of modules is evaluated in the engine's order",
+  needs("TRIES=all"),
+  async () => {
+    const SIZE = 5;
+    const imports = fc.uniqueArray(fc.nat(SIZE - 1), { maxLength: 3 });
+    const graphs = fc.array(imports, { minLength: SIZE, maxLength: SIZE });
+    const moduleOf = (targets: readonly number[], id: number) =>
+      `import { log } from "./log.js";
     ${
-      targets.map((n) => `import { value as v${n} } from "./m${n}.js";`).join(
-        "",
-      )
-    }
+        targets.map((n) => `import { value as v${n} } from "./m${n}.js";`).join(
+          "",
+        )
+      }
     const read = (get) => { try { return get(); } catch { return "early"; } };
     log.push([${id}, ${targets.map((n) => `read(() => v${n})`)}]);
     export let value = log.length;`;
-  await fc.assert(
-    fc.asyncProperty(graphs, (graph) =>
-      assertLikeEngine({
-        ...Object.fromEntries(
-          graph.map((targets, id) => [`m${id}.js`, moduleOf(targets, id)]),
-        ),
-        "log.js": "export const log = [];",
-        "main.ts": `import "./m0.js"; import { log } from "./log.js";
+    await fc.assert(
+      fc.asyncProperty(graphs, (graph) =>
+        assertLikeEngine({
+          ...Object.fromEntries(
+            graph.map((targets, id) => [`m${id}.js`, moduleOf(targets, id)]),
+          ),
+          "log.js": "export const log = [];",
+          "main.ts": `import "./m0.js"; import { log } from "./log.js";
           export default () => log;`,
-      })),
-    { numRuns: 25 },
-  );
-});
+        })),
+      { numRuns: 25 },
+    );
+  },
+);
 
 for (const key of ['"testCalls"', 'Symbol.for("testCalls")']) {
   Deno.test(`loader: globalThis[${key}] belongs to one incarnation`, () =>

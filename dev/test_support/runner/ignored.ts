@@ -1,0 +1,29 @@
+/**
+ * Says why tests were ignored. Deno only counts them, and hides the output of
+ * parallel tests, so their threads write the unmet requirements to a file.
+ *
+ * @module
+ */
+
+/** The environment variable with the path of that file. */
+export const UNMET_FILE_VARIABLE = "GLOMERS_UNMET_REQUIREMENTS";
+
+const SLOW_TESTS = `\
+Ignored: the slow tests, most of which use browsers, compilers, packages, earlier
+  releases or long searches. Random searches tried a fixed sample of their cases.
+  The full suite takes almost an hour on two cores, so it is left to CI.
+  To run it, or one folder of it: TRIES=all ./run.sh test [FOLDER]`;
+
+/** Returns what was left out, why, and how to run it. */
+export function explainIgnored(unmetFile: string): string[] {
+  const unmet = new Set(Deno.readTextFileSync(unmetFile).match(/\S+/g));
+  const paragraphs = unmet.delete("TRIES=all") ? [SLOW_TESTS] : [];
+  if (unmet.size > 0) {
+    paragraphs.push(
+      `Ignored: the tests that need ${[...unmet].toSorted().join(", ")}, ` +
+        "which this machine lacks.\n" +
+        "  To install the tools on Debian or Ubuntu: .ci/install_tools",
+    );
+  }
+  return paragraphs;
+}
