@@ -9,11 +9,14 @@
  * 3. At most once per 115 ms, the root sends one `batch` to all other nodes.
  * 4. Those nodes, called followers, store the values of the batch.
  *
- * Even under partitions, message loss, duplication, reordering and pauses,
- * every acknowledged value reaches every node and appears once in a read.
- * During a partition, values spread among the nodes that can reach each other.
- * A killed node loses only the values that no other node has. With `--durable`,
- * an acknowledged value survives even if all nodes are killed.
+ * Even under partitions, message loss, duplication, reordering and pauses:
+ *
+ * - Delivery: Every acknowledged value reaches every node and appears once in a
+ *   read.
+ * - Partitions: Values spread among the nodes that can reach each other.
+ * - Kills: A killed node loses only the values that no other node has.
+ * - Durability: With `--durable`, an acknowledged value survives even if all
+ *   nodes are killed.
  *
  * The function `broadcast` implements the four steps in order, and `Replica`
  * stores the values. The rest of the file is needed only for faults and flags:

@@ -7,10 +7,13 @@
  * sums to each other, so they can serve reads from memory.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
- * kills, an acknowledged add is durable and is counted exactly once, and any
- * other add is counted at most once. A read includes every add that the same
- * node has acknowledged. A read includes another node's adds once they arrive
- * through gossip or seq-kv.
+ * kills:
+ *
+ * - Durability: An acknowledged add is durable and is counted exactly once, and
+ *   any other add is counted at most once.
+ * - Local reads: A read includes every add that the same node has acknowledged.
+ * - Convergence: A read includes another node's adds once they arrive through
+ *   gossip or seq-kv.
  */
 import {
   bigInteger,

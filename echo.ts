@@ -5,7 +5,9 @@
  * Replies to each request with the value that the request contains.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
- * kills, a running node returns any JSON value unchanged.
+ * kills:
+ *
+ * - Fidelity: A running node returns any JSON value unchanged.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

@@ -24,15 +24,20 @@
  * hears of no new slot polls lin-kv (idle_reports.ts).
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
- * kills, an acknowledged send or commit is durable and is applied exactly once.
- * Offsets have no gaps and identify the same message on every node. Committed
- * offsets never decrease. Another node may list an older committed offset. A
- * poll may omit messages that the node has not received yet. Behind a cut link,
- * a node sees an acknowledged send within 1.5 s if no other fault occurs and
- * messages take at most 100 ms (and `--commit-interval` is at least its default).
- * In a lasting partition, each node that reaches lin-kv acknowledges at least 95%
- * of its sends, however busy the other side is (on such a network, and with the
- * default interval).
+ * kills:
+ *
+ * - Durability: An acknowledged send or commit is durable and is applied
+ *   exactly once.
+ * - Order: Offsets have no gaps and identify the same message on every node.
+ * - Monotonic commits: Committed offsets never decrease.
+ * - Stale commits: Another node may list an older committed offset.
+ * - Stale polls: A poll may omit messages that the node has not received yet.
+ * - Freshness: Behind a cut link, a node sees an acknowledged send within 1.5 s
+ *   if no other fault occurs and messages take at most 100 ms (and
+ *   `--commit-interval` is at least its default).
+ * - Fairness: In a lasting partition, each node that reaches lin-kv
+ *   acknowledges at least 95% of its sends, however busy the other side is (on
+ *   such a network, and with the default interval).
  */
 import {
   either,

@@ -8,14 +8,19 @@
  * delta, which contains the changes that the peer lacks. This design is a
  * delta-state CRDT (Almeida et al., JPDC 2018).
  *
- * Even under partitions, message loss, duplication, reordering and pauses, a
- * node that has started answers every transaction immediately, transactions are
- * causally consistent ("Cure", ICDCS 2016), and all copies converge. A killed
- * node loses the writes that no peer has received. A node restarts as a new
- * incarnation, and writes from before the kill never override its later ones.
- * To ensure this, a starting node waits for either lin-tso or all of its peers.
- * If it reaches neither in nine seconds, it warns and serves without that
- * guarantee.
+ * Even under partitions, message loss, duplication, reordering and pauses:
+ *
+ * - Availability: A node that has started answers every transaction
+ *   immediately.
+ * - Consistency: Transactions are causally consistent ("Cure", ICDCS 2016), and
+ *   all copies converge.
+ * - Kills: A killed node loses the writes that no peer has received.
+ * - Restarts: A node restarts as a new incarnation, and writes from before the
+ *   kill never override its later ones.
+ * - Startup: To ensure that, a starting node waits for either lin-tso or all of
+ *   its peers.
+ * - Isolated startup: If it reaches neither in nine seconds, it warns and
+ *   serves without the guarantee about restarts.
  *
  * The function `transactions` follows a write through three steps:
  *

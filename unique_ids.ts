@@ -9,8 +9,11 @@
  * probability that any two tags collide is still below 10^-19.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
- * kills, IDs are unique. Two incarnations of a node choose the same 104-bit tag
- * with a probability of 2^-104.
+ * kills:
+ *
+ * - Uniqueness: IDs are unique.
+ * - Restarts: Two incarnations of a node choose the same 104-bit tag with a
+ *   probability of 2^-104.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

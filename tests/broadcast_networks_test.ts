@@ -78,6 +78,7 @@ function keepOnePath({ ids, random }: Cluster, network: Network): void {
   }
 }
 
+// Guarantee: Delivery
 Deno.test("broadcast: every acknowledged value reaches every node and appears once in a read", async () => {
   for (const args of sized({ quick: [[]], full: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args, reorders: true };
@@ -100,6 +101,7 @@ Deno.test("broadcast: every acknowledged value reaches every node and appears on
   }
 });
 
+// Guarantee: Partitions
 Deno.test("broadcast: during a partition, values spread among the nodes that can reach each other", async () => {
   for (const args of MODES) {
     const options = { seeds: { quick: 4, full: 100 }, args };
@@ -127,6 +129,7 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
   }
 });
 
+// Guarantee: Kills
 Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
   for (const args of sized({ quick: [[]], full: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args };
@@ -148,6 +151,7 @@ Deno.test("broadcast: a killed node loses only the values that no other node has
   }
 });
 
+// Guarantee: Durability
 Deno.test("broadcast: with --durable, an acknowledged value survives even if all nodes are killed", async () => {
   const options = { seeds: { quick: 2, full: 40 }, args: ["--durable"] };
   await onDrawnNetworks(broadcast, options, async (cluster, network) => {

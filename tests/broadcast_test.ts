@@ -43,6 +43,7 @@ async function read(cluster: Cluster, id: string): Promise<number[]> {
   return (messages as number[]).toSorted((a, b) => a - b);
 }
 
+// Guarantee: Delivery
 Deno.test("broadcast: every acknowledged value reaches every node and appears once in a read", async () => {
   for (const args of MODES) {
     for await (
@@ -62,6 +63,7 @@ Deno.test("broadcast: every acknowledged value reaches every node and appears on
   }
 });
 
+// Guarantee: Partitions
 Deno.test("broadcast: during a partition, values spread among the nodes that can reach each other", async () => {
   for (const args of MODES) {
     const cluster = new Cluster(broadcast, { nodes: 4, latency: 10, args });
@@ -76,6 +78,7 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
   }
 });
 
+// Guarantee: Kills
 Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
   const cluster = await Cluster.start(broadcast);
   const values = await broadcastValues(cluster);
@@ -91,6 +94,7 @@ Deno.test("broadcast: a killed node loses only the values that no other node has
   }
 });
 
+// Guarantee: Durability
 Deno.test("broadcast: with --durable, an acknowledged value survives even if all nodes are killed", async () => {
   for await (
     const cluster of clustersOf(broadcast, sized({ quick: 3, full: 12 }), {

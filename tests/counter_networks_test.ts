@@ -50,7 +50,8 @@ class Adds {
   }
 }
 
-Deno.test("counter: an acknowledged add is durable and is counted exactly once, and any other add is counted at most once", async () => {
+// Guarantee: Durability
+Deno.test("counter: faults neither lose an acknowledged add nor count any add twice", async () => {
   await onDrawnNetworks(counter, DRAWS, async (cluster, network) => {
     const adds = new Adds(cluster);
     await underDrawnFaults(cluster, network, (id) => adds.add(id));
@@ -59,6 +60,7 @@ Deno.test("counter: an acknowledged add is durable and is counted exactly once, 
   });
 });
 
+// Guarantee: Local reads
 Deno.test("counter: a read includes every add that the same node has acknowledged", async () => {
   await onDrawnNetworks(counter, DRAWS, async (cluster, network) => {
     const adds = new Adds(cluster);
@@ -74,6 +76,7 @@ Deno.test("counter: a read includes every add that the same node has acknowledge
   });
 });
 
+// Guarantee: Convergence
 Deno.test("counter: a read includes another node's adds once they arrive through gossip or seq-kv", async () => {
   await onDrawnNetworks(counter, DRAWS, async (cluster, network) => {
     const adds = new Adds(cluster);

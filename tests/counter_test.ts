@@ -24,7 +24,8 @@ async function read(cluster: Cluster, id: string): Promise<unknown> {
   return (await cluster.request(id, { type: "read" })).value;
 }
 
-Deno.test("counter: an acknowledged add is durable and is counted exactly once, and any other add is counted at most once", async () => {
+// Guarantee: Durability
+Deno.test("counter: faults neither lose an acknowledged add nor count any add twice", async () => {
   for await (const cluster of clustersOf(counter, 12)) {
     // Add number i is 4^i, so digit i of the sum shows how often it was counted.
     const acknowledged: number[] = [];
@@ -43,6 +44,7 @@ Deno.test("counter: an acknowledged add is durable and is counted exactly once, 
   }
 });
 
+// Guarantee: Local reads
 Deno.test("counter: a read includes every add that the same node has acknowledged", async () => {
   for await (const cluster of clustersOf(counter, 4, { nodes: 2 })) {
     let acknowledged = 0;
@@ -58,6 +60,7 @@ Deno.test("counter: a read includes every add that the same node has acknowledge
   }
 });
 
+// Guarantee: Convergence
 Deno.test("counter: a read includes another node's adds once they arrive through gossip or seq-kv", async () => {
   const cluster = await Cluster.start(counter);
   // Gossip has to pass through n1.

@@ -6,6 +6,7 @@ import { onDrawnNetworks } from "./support/networks.ts";
 const DRAWS = { seeds: { quick: 1, full: 20 } };
 const VALUES = ["", "é 🐢\n", 0, -1.5, 2n ** 70n, false, null, [], {}];
 
+// Guarantee: Fidelity
 Deno.test("echo: a running node returns any JSON value unchanged", async () => {
   await onDrawnNetworks(echo, DRAWS, async (cluster, network) => {
     await underDrawnFaults(cluster, network, async (id, step) => {

@@ -45,6 +45,7 @@ async function readLog(cluster: Cluster, id: string): Promise<Entry[]> {
   }
 }
 
+// Guarantee: Durability
 Deno.test("kafka: an acknowledged send or commit is durable and is applied exactly once", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
     const sent: Entry[] = [];
@@ -67,6 +68,7 @@ Deno.test("kafka: an acknowledged send or commit is durable and is applied exact
   });
 });
 
+// Guarantee: Order
 Deno.test("kafka: offsets have no gaps and identify the same message on every node", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
     const earlier: Entry[][] = [];
@@ -87,6 +89,7 @@ Deno.test("kafka: offsets have no gaps and identify the same message on every no
   });
 });
 
+// Guarantee: Monotonic commits
 Deno.test("kafka: committed offsets never decrease", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
     /** The highest offset that each node has listed, in any incarnation. */
@@ -109,7 +112,8 @@ Deno.test("kafka: committed offsets never decrease", async () => {
   });
 });
 
-Deno.test("kafka: a poll may omit messages that the node has not received yet", async () => {
+// Guarantee: Stale polls
+Deno.test("kafka: an isolated node answers polls with the messages that it has", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
     await underDrawnFaults(cluster, network, async (id, step) => {
       await send(cluster, id, step);
@@ -153,7 +157,8 @@ async function assertFresh(
   assert.deepEqual(late, []);
 }
 
-Deno.test("kafka: behind a cut link, a node sees an acknowledged send within 1.5 s if no other fault occurs and messages take at most 100 ms", async () => {
+// Guarantee: Freshness
+Deno.test("kafka: a send is visible behind a cut link within 1.5 s", async () => {
   const seeds = { quick: 1, full: 50 };
   await onDrawnNetworks(kafka, { seeds }, async (cluster, network) => {
     const { ids, random } = cluster;
@@ -214,7 +219,8 @@ Deno.test("kafka: without faults, no node reads far beyond the end of the log", 
   });
 });
 
-Deno.test("kafka: another node may list an older committed offset", async () => {
+// Guarantee: Stale commits
+Deno.test("kafka: a node lists the old committed offset until the commit reaches it", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster) => {
     const list = { type: "list_committed_offsets", keys: ["a"] };
     assert.ok(await commit(cluster, "n1", { a: 3 }));
@@ -225,7 +231,8 @@ Deno.test("kafka: another node may list an older committed offset", async () => 
   });
 });
 
-Deno.test("kafka: in a lasting partition, each node that reaches lin-kv acknowledges at least 95% of its sends, however busy the other side is", async () => {
+// Guarantee: Fairness
+Deno.test("kafka: the busy side of a partition does not starve the other side", async () => {
   await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
     const { ids, random } = cluster;
     await cluster.pass(3000);

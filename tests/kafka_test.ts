@@ -57,6 +57,7 @@ async function poll(cluster: Cluster, id: string, from = 0): Promise<Entry[]> {
 
 const LIST = { type: "list_committed_offsets", keys: ["a"] };
 
+// Guarantee: Durability
 Deno.test("kafka: an acknowledged send or commit is durable and is applied exactly once", async () => {
   for await (const cluster of clustersOf(kafka, 4)) {
     const sent: Entry[] = [];
@@ -91,6 +92,7 @@ Deno.test("kafka: an acknowledged send or commit is durable and is applied exact
   }
 });
 
+// Guarantee: Order
 Deno.test("kafka: offsets have no gaps and identify the same message on every node", async () => {
   for await (const cluster of clustersOf(kafka, 4, { latency: 40 })) {
     const pages: Entry[][] = [];
@@ -111,6 +113,7 @@ Deno.test("kafka: offsets have no gaps and identify the same message on every no
   }
 });
 
+// Guarantee: Monotonic commits
 Deno.test("kafka: committed offsets never decrease", async () => {
   const cluster = await Cluster.start(kafka);
   const commit = (id: string, a: number) =>
@@ -127,7 +130,8 @@ Deno.test("kafka: committed offsets never decrease", async () => {
   }
 });
 
-Deno.test("kafka: a poll may omit messages that the node has not received yet", async () => {
+// Guarantee: Stale polls
+Deno.test("kafka: an isolated node answers polls with the messages that it has", async () => {
   const cluster = await Cluster.start(kafka);
   await cluster.pass(1000);
   cluster.isLost = (_src, dest) => dest === "n2";
@@ -197,7 +201,8 @@ for (const [network, fault] of NETWORKS) {
   });
 }
 
-Deno.test("kafka: behind a cut link, a node sees an acknowledged send within 1.5 s if no other fault occurs and messages take at most 100 ms", async () => {
+// Guarantee: Freshness
+Deno.test("kafka: a send is visible behind a cut link within 1.5 s", async () => {
   for (const latency of [1, 30, 100]) {
     // The shortest interval keeps the owner busy, and the longest leaves it idle.
     for (const interval of [40, 330, 2900]) {
@@ -219,7 +224,8 @@ Deno.test("kafka: behind a cut link, a node sees an acknowledged send within 1.5
   }
 });
 
-Deno.test("kafka: another node may list an older committed offset", async () => {
+// Guarantee: Stale commits
+Deno.test("kafka: a node lists the old committed offset until the commit reaches it", async () => {
   const cluster = new Cluster(kafka, { nodes: 2, latency: 1 });
   await cluster.request("n1", { type: "commit_offsets", offsets: { a: 3 } });
   await cluster.request("n0", { type: "commit_offsets", offsets: { a: 7 } });
@@ -228,7 +234,8 @@ Deno.test("kafka: another node may list an older committed offset", async () => 
   assert.deepEqual((await cluster.request("n1", LIST)).offsets, { a: 7 });
 });
 
-Deno.test("kafka: in a lasting partition, each node that reaches lin-kv acknowledges at least 95% of its sends, however busy the other side is", async () => {
+// Guarantee: Fairness
+Deno.test("kafka: the busy side of a partition does not starve the other side", async () => {
   const cases = [
     { nodes: 2, latency: 20, gap: 30 },
     { nodes: sized({ quick: 3, full: 10 }), latency: 100, gap: 80 },

@@ -48,7 +48,9 @@ function cutEitherWay(
   else network.cut(other, one, duration);
 }
 
-Deno.test("txn: a node that has started answers every transaction immediately, transactions are causally consistent, and all copies converge", async () => {
+// Guarantee: Availability
+// Guarantee: Consistency
+Deno.test("txn: under faults, replies are immediate and causal, and copies converge", async () => {
   const seeds = { quick: 1, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const { ids, random } = cluster;
@@ -103,6 +105,7 @@ Deno.test("txn: a node that has started answers every transaction immediately, t
   });
 });
 
+// Guarantee: Kills
 Deno.test("txn: a killed node loses the writes that no peer has received", async () => {
   const seeds = { quick: 2, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
@@ -136,7 +139,8 @@ Deno.test("txn: a killed node loses the writes that no peer has received", async
   });
 });
 
-Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override its later ones", async () => {
+// Guarantee: Restarts
+Deno.test("txn: writes from before a kill never override later ones", async () => {
   const seeds = { quick: 10, full: 150 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const { ids, random } = cluster;
@@ -185,7 +189,8 @@ async function timeToRestart(
   return await timeUntilUp(cluster, [victim]);
 }
 
-Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all of its peers", async () => {
+// Guarantee: Startup
+Deno.test("txn: a starting node waits for lin-tso or all of its peers", async () => {
   const seeds = { quick: 2, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const delay = cluster.random.integer(7000);
@@ -196,7 +201,8 @@ Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all 
   });
 });
 
-Deno.test("txn: if it reaches neither in nine seconds, it warns and serves without that guarantee", async () => {
+// Guarantee: Isolated startup
+Deno.test("txn: an isolated node starts after nine seconds, with a warning", async () => {
   const seeds = { quick: 1, full: 30 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const time = await timeToRestart(cluster, network, [Infinity, Infinity]);

@@ -26,7 +26,9 @@ async function transact(
     .map(([, , value]) => value);
 }
 
-Deno.test("txn: a node that has started answers every transaction immediately, transactions are causally consistent, and all copies converge", async () => {
+// Guarantee: Availability
+// Guarantee: Consistency
+Deno.test("txn: under faults, replies are immediate and causal, and copies converge", async () => {
   for await (const cluster of clustersOf(txn, 4)) {
     // Each transaction reads ten keys of every node, and increases one of its own.
     const keys = [...Array(10 * cluster.ids.length).keys()];
@@ -58,6 +60,7 @@ Deno.test("txn: a node that has started answers every transaction immediately, t
   }
 });
 
+// Guarantee: Kills
 Deno.test("txn: a killed node loses the writes that no peer has received", async () => {
   const cluster = await Cluster.start(txn);
   await transact(cluster, "n0", write(1, 1));
@@ -67,7 +70,8 @@ Deno.test("txn: a killed node loses the writes that no peer has received", async
   assert.deepEqual(await transact(cluster, "n0", read(1), read(2)), [1, null]);
 });
 
-Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override its later ones", async () => {
+// Guarantee: Restarts
+Deno.test("txn: writes from before a kill never override later ones", async () => {
   const cluster = await Cluster.start(txn);
   for (let value = 0; value < 200; value++) {
     await transact(cluster, "n0", write(1, value));
@@ -262,7 +266,8 @@ Deno.test("txn: a transaction reads its own write of any falsy value", async () 
   }
 });
 
-Deno.test("txn: if it reaches neither in nine seconds, it warns and serves without that guarantee", async () => {
+// Guarantee: Isolated startup
+Deno.test("txn: an isolated node starts after nine seconds, with a warning", async () => {
   const cluster = new Cluster(txn, { nodes: 2, fault: { loss: 1 } });
   await cluster.pass(8000);
   assert.equal(cluster.isUp("n0"), false);
@@ -321,7 +326,8 @@ async function assertNewWriteWins(
   }
 }
 
-Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all of its peers", async () => {
+// Guarantee: Startup
+Deno.test("txn: a starting node waits for lin-tso or all of its peers", async () => {
   const cluster = await withSilentService(3);
   const deliver = await delayDeltas(
     cluster,

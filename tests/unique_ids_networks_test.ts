@@ -6,6 +6,7 @@ import { onDrawnNetworks } from "./support/networks.ts";
 const DRAWS = { seeds: { quick: 2, full: 20 } };
 const GENERATE = { type: "generate" };
 
+// Guarantee: Uniqueness
 Deno.test("unique_ids: IDs are unique", async () => {
   await onDrawnNetworks(uniqueIds, DRAWS, async (cluster, network) => {
     const ids: unknown[] = [];
@@ -16,7 +17,8 @@ Deno.test("unique_ids: IDs are unique", async () => {
   });
 });
 
-Deno.test("unique_ids: two incarnations of a node choose the same 104-bit tag with a probability of 2^-104", async () => {
+// Guarantee: Restarts
+Deno.test("unique_ids: each incarnation draws a new 104-bit tag", async () => {
   // No sample can measure that probability. This test checks that tags differ
   // and that all their bits vary, even if no time passes between restarts.
   await onDrawnNetworks(uniqueIds, DRAWS, async (cluster, network) => {

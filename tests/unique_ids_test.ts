@@ -4,6 +4,7 @@ import { ALL_FAULTS, clustersOf, underFaults } from "./support/faults.ts";
 import { harness, INIT } from "./support/harness.ts";
 import { parseMessage } from "@glomers/maelstrom";
 
+// Guarantee: Uniqueness
 Deno.test("unique_ids: IDs are unique", async () => {
   for await (const cluster of clustersOf(uniqueIds, 4)) {
     const ids: unknown[] = [];
@@ -31,7 +32,8 @@ function generate(count: number, name: string, draws: number[]): unknown[] {
   return sent.slice(1).map(({ body }) => body.id);
 }
 
-Deno.test("unique_ids: two incarnations of a node choose the same 104-bit tag with a probability of 2^-104", () => {
+// Guarantee: Restarts
+Deno.test("unique_ids: each incarnation draws a new 104-bit tag", () => {
   // Each of the 52 bits of two random numbers must affect the ID.
   const ids = generate(1, "n0", [0, 0]);
   for (let bit = 1; bit <= 52; bit++) {
