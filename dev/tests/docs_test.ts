@@ -666,6 +666,7 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
     "CONTRIBUTING.md",
     "dev/architecture.md",
     "dev/ci.md",
+    "dev/recipes.md",
     "dev/releasing.md",
     "dev/testing.md",
   ];
