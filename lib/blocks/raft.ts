@@ -185,6 +185,20 @@ interface Leadership {
   readonly term: number;
 }
 
+/**
+ * A server's progress in recovering the entries that its disk may have lost.
+ * The states follow each other in this order.
+ */
+type Recovery =
+  /** The server will ask the next leader it hears from for its last index. */
+  | { readonly state: "damaged" }
+  /** The request for the leader's last index is in flight. */
+  | { readonly state: "asking" }
+  /** The server needs the leader's entries up to index `upTo`. */
+  | { readonly state: "catching-up"; readonly upTo: number }
+  /** The server has recovered the entries, or never lost any. */
+  | { readonly state: "intact" };
+
 interface Waiting<T> {
   readonly resolve: (value: T) => void;
   readonly reject: (error: RpcError) => void;
@@ -213,11 +227,6 @@ const ELECTION = 10;
 const HEARTBEAT = 2;
 /** How often the timeout may be doubled after failed elections. */
 const MAX_BACKOFF = 4;
-/**
- * The sentinel value of `#lostUpTo` while the server waits for the leader to
- * report its last log index.
- */
-const ASKED = Number.MAX_SAFE_INTEGER;
 /** The maximum number of entries in one message. */
 const MAX_ENTRIES = 1000;
 
@@ -308,13 +317,9 @@ export class Raft<C, R> {
    */
   readonly #supporters = new Set<string>();
   #isPreVote = false;
-  /** The voters, each with whether its log is known to be complete. */
+  /** The voters, each with whether its log is known to be intact. */
   #votes = new Map<string, boolean>();
-  /**
-   * The index up to which entries may have been lost. The server does not vote
-   * until it has recovered them.
-   */
-  #lostUpTo = 0;
+  #recovery: Recovery = { state: "intact" };
 
   // The leader
   #leadership: Leadership | undefined;
@@ -386,7 +391,7 @@ export class Raft<C, R> {
   async #open(disk: Disk): Promise<void> {
     const warn = (text: string) => this.#node.log(text);
     if (await this.#log.open(disk, this.#node.id, warn)) {
-      this.#lostUpTo = Infinity;
+      this.#recovery = { state: "damaged" };
       warn(
         "warning: the Raft log may lack entries until a leader resends them",
       );
@@ -572,17 +577,12 @@ export class Raft<C, R> {
   /** Asks all other members for their votes. The server votes for itself. */
   #requestVotes(pre: boolean): void {
     this.#isPreVote = pre;
-    this.#votes = new Map([[this.#node.id, this.#lostUpTo === 0]]);
+    this.#votes = new Map([[this.#node.id, this.#isIntact]]);
     const term = this.#log.term + (pre ? 1 : 0);
     for (const id of this.#others) {
       this.#node.send(id, vote({ term, pre, last: this.#log.last }));
     }
     this.#count();
-  }
-
-  /** Whether this server has certainly lost entries and still lacks them. */
-  get #mustAbstain(): boolean {
-    return this.#lostUpTo > 0 && !this.#log.isLossUncertain;
   }
 
   /**
@@ -625,9 +625,9 @@ export class Raft<C, R> {
     const isUpToDate = last[1] > lastTerm ||
       last[1] === lastTerm && last[0] >= index;
     const mayVote = isUpToDate && !this.#mustAbstain;
-    const isComplete = this.#lostUpTo === 0;
+    const isIntact = this.#isIntact;
     const answer = (term: number, granted: boolean) => {
-      const decision = granted && !isComplete
+      const decision = granted && !isIntact
         ? { granted: false, ifUnanimous: true }
         : { granted };
       this.#node.send(from, voted({ term, pre, ...decision }));
@@ -676,7 +676,9 @@ export class Raft<C, R> {
     // If this server is recovering lost entries, it must ask the new leader for
     // its last index, because the new leader's log may be shorter than the old
     // leader's.
-    if (this.#lostUpTo > 0 && this.#lostUpTo < ASKED) this.#lostUpTo = Infinity;
+    if (this.#recovery.state === "catching-up") {
+      this.#recovery = { state: "damaged" };
+    }
   }
 
   /** Becomes a follower, in this term or a later one. */
@@ -702,7 +704,7 @@ export class Raft<C, R> {
   // ---------------------------------------------------------------- the leader
 
   #lead(): void {
-    if (this.#lostUpTo > 0) this.#endRecovery();
+    if (!this.#isIntact) this.#endRecovery();
     const leadership = { term: this.#log.term };
     this.#leadership = leadership;
     this.#role = "leader";
@@ -1137,7 +1139,7 @@ export class Raft<C, R> {
     }
     this.#commitTo(Math.min(commit, match));
     return this.#whenSaved(() => {
-      if (this.#lostUpTo > 0 && match >= this.#lostUpTo) this.#endRecovery();
+      if (this.#completesRecovery(match)) this.#endRecovery();
       answer({ match });
     });
   }
@@ -1169,36 +1171,8 @@ export class Raft<C, R> {
     this.#follow(term, from);
     this.#resetBackoff();
     this.#resetElectionTimeout();
-    if (this.#lostUpTo === Infinity) this.#askExtent(from);
+    if (this.#recovery.state === "damaged") this.#askExtent(from);
     return true;
-  }
-
-  /**
-   * Asks the leader for its last index, after this server has lost entries that
-   * may have counted toward a majority. The leader has all committed entries,
-   * so this server may vote again once its log reaches that index. The request
-   * is sent as an RPC so that a delayed reply to an earlier request is not
-   * mistaken for the reply to this one.
-   */
-  #askExtent(leader: string): void {
-    const { term } = this.#log;
-    this.#lostUpTo = ASKED;
-    const heard = (index: number) => {
-      // Winning an election in the meantime ends the recovery.
-      if (this.#lostUpTo === ASKED) this.#lostUpTo = index;
-    };
-    // After a failure, the next append message triggers another request.
-    const again = () => heard(Infinity);
-    this.#node.rpc(leader, extent()).then(
-      ({ index }) => this.#log.term === term ? heard(index) : again(),
-      again,
-    );
-  }
-
-  /** Records that the log has all committed entries that it may have lost. */
-  #endRecovery(): void {
-    this.#lostUpTo = 0;
-    this.#log.repair();
   }
 
   /**
@@ -1218,6 +1192,51 @@ export class Raft<C, R> {
     return this.#whenSaved(() =>
       this.#node.send(from, appended({ term, round, match: index }))
     );
+  }
+
+  // ------------------------------------------------------------------ recovery
+
+  get #isIntact(): boolean {
+    return this.#recovery.state === "intact";
+  }
+
+  /** Whether this server has certainly lost entries and still lacks them. */
+  get #mustAbstain(): boolean {
+    return !this.#isIntact && !this.#log.isLossUncertain;
+  }
+
+  /**
+   * Asks the leader for its last index, after this server has lost entries that
+   * may have counted toward a majority. The leader has all committed entries,
+   * so this server may vote again once its log reaches that index. The request
+   * is sent as an RPC so that a delayed reply to an earlier request is not
+   * mistaken for the reply to this one.
+   */
+  #askExtent(leader: string): void {
+    const { term } = this.#log;
+    this.#recovery = { state: "asking" };
+    const moveTo = (next: Recovery) => {
+      // Winning an election in the meantime ends the recovery.
+      if (this.#recovery.state === "asking") this.#recovery = next;
+    };
+    // After a failure, the next append message triggers another request.
+    const retry = () => moveTo({ state: "damaged" });
+    this.#node.rpc(leader, extent()).then(({ index }) => {
+      if (this.#log.term !== term) return retry();
+      moveTo({ state: "catching-up", upTo: index });
+    }, retry);
+  }
+
+  /** Checks whether the leader's entries up to `match` replace all lost ones. */
+  #completesRecovery(match: number): boolean {
+    const recovery = this.#recovery;
+    return recovery.state === "catching-up" && match >= recovery.upTo;
+  }
+
+  /** Records that the log has all committed entries that it may have lost. */
+  #endRecovery(): void {
+    this.#recovery = { state: "intact" };
+    this.#log.repair();
   }
 
   // --------------------------------------------------------- the state machine

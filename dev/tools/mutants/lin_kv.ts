@@ -11,9 +11,9 @@ export const raftBugs: readonly Bug[] = [
     bug: "entries are acknowledged before they are synced to disk",
     file: "lib/blocks/raft.ts",
     from: `    return this.#whenSaved(() => {
-      if (this.#lostUpTo > 0`,
+      if (this.#completesRecovery`,
     to: `    return Promise.resolve().then(() => {
-      if (this.#lostUpTo > 0`,
+      if (this.#completesRecovery`,
     target: "lin-kv",
   },
   {
