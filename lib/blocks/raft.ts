@@ -142,8 +142,9 @@ const appended = message("appended", {
    * `at` is the index of that entry. The follower's log may match the leader's
    * up to index `hint`.
    */
-  conflict: optional(tuple<[at: number, hint: number]>(natural, natural)),
+  conflict: optional(tuple<Conflict>(natural, natural)),
 });
+type Conflict = [at: number, hint: number];
 /**
  * A request for the last index of the leader's log, sent by a server that has
  * lost entries.
@@ -167,14 +168,22 @@ interface Follower {
   silence: number;
   /** The number of ticks since the last message to the follower. */
   rest: number;
-  /**
-   * Whether the leader is probing for the index at which the logs diverge.
-   * Until it finds that index, it sends one message at a time.
-   */
-  isProbed: boolean;
-  /** Whether the leader is waiting for the reply to a probe. */
-  isAwaited: boolean;
+  flow: Flow;
 }
+
+/** The way in which the leader sends entries to a follower. */
+type Flow =
+  /** The leader sends entries without waiting for replies. */
+  | "pipelining"
+  /**
+   * The leader is searching for the index at which the logs diverge, and may
+   * send one message, called a probe.
+   */
+  | "probe-due"
+  /** The leader waits for the probe's reply, or for the next heartbeat. */
+  | "probe-sent";
+
+const isProbed = ({ flow }: Follower): boolean => flow !== "pipelining";
 
 /**
  * One period of leadership, from an election until the server steps down. After
@@ -731,8 +740,7 @@ export class Raft<C, R> {
       round: 0,
       silence,
       rest: 0,
-      isProbed: false,
-      isAwaited: false,
+      flow: "pipelining",
     });
   }
 
@@ -752,7 +760,7 @@ export class Raft<C, R> {
       if (isGone && this.#commit >= this.#log.changedAt) {
         this.#followers.delete(id);
       } else if (++follower.rest >= HEARTBEAT) {
-        follower.isAwaited = false;
+        if (follower.flow === "probe-sent") follower.flow = "probe-due";
         this.#send(id, follower);
       }
     }
@@ -963,7 +971,7 @@ export class Raft<C, R> {
     return [...this.#followers]
       .filter(([id]) => this.members.includes(id))
       .sort(([, a], [, b]) =>
-        Number(a.isProbed) - Number(b.isProbed) || b.round - a.round
+        Number(isProbed(a)) - Number(isProbed(b)) || b.round - a.round
       )
       .slice(0, this.#needed);
   }
@@ -978,8 +986,8 @@ export class Raft<C, R> {
   }
 
   #send(id: string, follower: Follower): void {
-    if (follower.isProbed && follower.isAwaited) return;
-    follower.isAwaited = follower.isProbed;
+    if (follower.flow === "probe-sent") return;
+    if (follower.flow === "probe-due") follower.flow = "probe-sent";
     follower.rest = 0;
     const log = this.#log;
     const { term } = log;
@@ -988,7 +996,7 @@ export class Raft<C, R> {
     const prevTerm = log.termAt(before);
     if (prevTerm === undefined && log.snapshot) {
       follower.next = log.snapshot.at[0] + 1;
-      follower.isProbed = follower.isAwaited = true;
+      follower.flow = "probe-sent";
       const { snapshot } = log;
       return this.#node.send(id, install({ term, round, snapshot }));
     }
@@ -1000,22 +1008,10 @@ export class Raft<C, R> {
     );
     // Pipeline further entries, unless the leader is probing. In that case, the
     // reply to the probe determines which entries to send next.
-    if (!follower.isProbed) follower.next += entries.length;
+    if (follower.flow === "pipelining") follower.next += entries.length;
   }
 
-  /**
-   * Handles a follower's reply. The follower's match index stays valid for the
-   * whole term, because the entries are on its disk. A late reply therefore
-   * never lowers the match index. Replies to rounds of other terms are ignored.
-   *
-   * The exception is a follower that has lost part or all of its log. The
-   * leader detects the loss when the follower reports a conflict at or below
-   * its match index. The report counts only if it answers a round that began
-   * after the match index was recorded. The follower then does not count toward
-   * a majority until it has the entries again. Entries that were committed with
-   * its help stay committed, because a server that has detected a loss does not
-   * vote.
-   */
+  /** Handles a follower's reply, unless it answers a round of another term. */
   #onAppended(
     { term, round, match, conflict }: Of<typeof appended.request>,
     from: string,
@@ -1028,39 +1024,60 @@ export class Raft<C, R> {
       this.#trip.answered(this.#node.now() - this.#roundSince);
     }
     follower.round = Math.max(follower.round, round);
-    if (match !== undefined) {
-      if (match > follower.match) {
-        [follower.match, follower.matchedIn] = [match, this.#round];
-      }
-      follower.next = Math.max(follower.next, match + 1);
-      follower.isProbed = false;
-      const lacks = this.#log.last[0] - match;
-      if (lacks > MAX_ENTRIES && follower.next === match + 1) {
-        this.#send(from, follower); // Let the follower catch up.
-      }
-      this.#advance();
-    } else if (conflict !== undefined) {
-      const [at, hint] = conflict;
-      if (at <= follower.match) {
-        if (round > follower.matchedIn) follower.match = 0;
-        // This reply may be outdated. If the follower really has lost entries,
-        // its reply to a later round will report the conflict again.
-        else if (this.#round === follower.matchedIn) {
-          this.#beginRound();
-          this.#send(from, follower);
-        }
-      }
-      // Ignore the conflict if it was reported in reply to an outdated message.
-      const isOld = at <= follower.match ||
-        follower.isProbed && at !== follower.next - 1;
-      if (!isOld) {
-        follower.next = Math.max(follower.match, Math.min(hint, at - 1)) + 1;
-        follower.isProbed = true;
-        follower.isAwaited = false;
-        this.#send(from, follower);
+    if (match !== undefined) this.#onMatch(from, follower, match);
+    else if (conflict) this.#onConflict(from, follower, round, conflict);
+    this.#answerReads();
+  }
+
+  /**
+   * Records a follower's match index. It stays valid for the whole term,
+   * because the entries are on the follower's disk. A late reply therefore
+   * never lowers it.
+   */
+  #onMatch(id: string, follower: Follower, match: number): void {
+    if (match > follower.match) {
+      [follower.match, follower.matchedIn] = [match, this.#round];
+    }
+    follower.next = Math.max(follower.next, match + 1);
+    follower.flow = "pipelining";
+    const lacks = this.#log.last[0] - match;
+    if (lacks > MAX_ENTRIES && follower.next === match + 1) {
+      this.#send(id, follower); // Let the follower catch up.
+    }
+    this.#advance();
+  }
+
+  /**
+   * Probes an earlier index after a follower has reported a conflict.
+   *
+   * A conflict at or below the match index means that the follower has lost
+   * part or all of its log. The report counts only if it answers a round that
+   * began after the match index was recorded. The follower then does not count
+   * toward a majority until it has the entries again. Entries that were
+   * committed with its help stay committed, because a server that has detected
+   * a loss does not vote.
+   */
+  #onConflict(
+    id: string,
+    follower: Follower,
+    round: number,
+    [at, hint]: Conflict,
+  ): void {
+    if (at <= follower.match) {
+      if (round > follower.matchedIn) follower.match = 0;
+      // This reply may be outdated. If the follower really has lost entries,
+      // its reply to a later round will report the conflict again.
+      else if (this.#round === follower.matchedIn) {
+        this.#beginRound();
+        this.#send(id, follower);
       }
     }
-    this.#answerReads();
+    // Ignore the conflict if it was reported in reply to an outdated message.
+    if (at <= follower.match) return;
+    if (isProbed(follower) && at !== follower.next - 1) return;
+    follower.next = Math.max(follower.match, Math.min(hint, at - 1)) + 1;
+    follower.flow = "probe-due";
+    this.#send(id, follower);
   }
 
   /** Commits the entries that a majority has on disk. */
