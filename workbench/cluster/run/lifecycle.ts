@@ -32,7 +32,8 @@ import { type LoggedProblem } from "@glomers/checkers/run";
 import { assemble, type RunParts } from "./assemble.ts";
 import { type RunEnvironment } from "./environment.ts";
 import { type Meter } from "./figures/meter.ts";
-import { load, type RunSize } from "./load.ts";
+import { FaultInjector } from "./fault_injector.ts";
+import { load, type LoadProgress, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 import { recordedVictim } from "../nemeses/recorded_victim.ts";
 
@@ -119,6 +120,8 @@ export async function executeRun(
 
   const faultRandom = random.fork("nemesis");
   let cycles: readonly FaultCycle[] = [];
+  const faultKinds: string[] = [];
+  const progress: LoadProgress = { mainOperations: 0, operationStarts: [] };
   const work = async () => {
     await cluster.boot();
     if (launcher.afterBoot) await launcher.afterBoot(cluster);
@@ -134,7 +137,7 @@ export async function executeRun(
     const { history } = interpreter;
     const victimOf = (nemesis: string) =>
       recordedVictim(cluster, history, (f, value, marks) => {
-        const fault = size.faultKinds.lastIndexOf(nemesis);
+        const fault = faultKinds.lastIndexOf(nemesis);
         interpreter?.recordFault(f, value, {
           ...fault >= 0 && { fault },
           ...marks,
@@ -149,22 +152,16 @@ export async function executeRun(
       options.nemesisSchedule,
     );
     world.adversary?.begin(network, scriptRunner, launcher.idle);
-    await load(
+    const faults = new FaultInjector({
       options,
-      world,
-      cycles,
-      faultRandom,
+      scheduler,
       interpreter,
-      spec,
+      cycles,
       scriptRunner,
-      size,
-    );
-  };
-  const size = {
-    mainOperations: 0,
-    faults: 0,
-    operationStarts: [],
-    faultKinds: [] as string[],
+      random: faultRandom,
+      faultKinds,
+    });
+    await load({ options, world, spec, interpreter, faults }, progress);
   };
   let error: RunError | undefined;
   let unheard: string[] = [];
@@ -212,7 +209,9 @@ export async function executeRun(
     script: scriptRunner.report(),
     stops: monitor.stops,
     powerLosses: monitor.powerLosses,
-    ...size,
+    ...progress,
+    faults: faultKinds.length,
+    faultKinds,
   };
 }
 

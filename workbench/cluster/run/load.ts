@@ -1,18 +1,18 @@
 /**
- * Paces the clients' operations and the faults of a run.
+ * Takes the clients of a run through its phases.
  *
  * @module
  */
-import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
-import { Interpreter, type PhasePace } from "./interpreter.ts";
-import { killMark } from "../disk/kill_kind.ts";
-import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
-import { inCycleOrder } from "../nemeses/by_name.ts";
-import { drawFault, faultDelays } from "../nemeses/schedule.ts";
+import { type Scheduler } from "../clock/scheduler.ts";
+import { type FaultInjector } from "./fault_injector.ts";
+import { type Interpreter, type PhasePace } from "./interpreter.ts";
 import { type RunOptions } from "../options/run_options.ts";
-import { Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
-import { type Invocation, type WorkloadSpec } from "../workloads/workload.ts";
+import {
+  type Generator,
+  type Invocation,
+  type WorkloadSpec,
+} from "../workloads/workload.ts";
 import { isProbing, RepeatedReads } from "../workloads/parts/probing.ts";
 import { recheckData } from "./recheck.ts";
 import { type RunEnvironment } from "./environment.ts";
@@ -34,144 +34,137 @@ export interface RunSize {
 }
 
 /**
+ * The main operations so far. The record must be current if the run ends early,
+ * because the shrinker removes operations by number.
+ */
+export interface LoadProgress {
+  mainOperations: number;
+  /** The length of the history when each of the first operations was due. */
+  readonly operationStarts: number[];
+}
+
+/** A run whose nodes are ready for requests. */
+interface ReadyRun {
+  readonly options: RunOptions;
+  readonly world: RunEnvironment;
+  readonly spec: WorkloadSpec;
+  readonly interpreter: Interpreter;
+  readonly faults: FaultInjector;
+}
+
+/**
  * Runs the main operations under faults, waits for recovery, and runs the final
  * operations.
- *
- * @param size the counts to update. They must be current if the run ends early,
- * because the shrinker removes operations and faults by number.
  */
 export async function load(
-  options: RunOptions,
-  { scheduler, launcher: { idle = 0 }, driver, meter }: RunEnvironment,
-  cycles: readonly FaultCycle[],
-  faultRandom: Random,
-  interpreter: Interpreter,
-  spec: WorkloadSpec,
-  scriptRunner: FaultScriptRunner,
-  size: Record<keyof RunSize, number> & {
-    operationStarts: number[];
-    faultKinds: string[];
-  },
+  run: ReadyRun,
+  progress: LoadProgress,
 ): Promise<void> {
-  let over = false;
-  const perform = (operation: FaultOperation, fault: number | undefined) => {
-    const mark = fault === undefined ? {} : { fault };
-    interpreter.recordFault(operation.f, operation.value, {
-      ...mark,
-      ...killMark(operation.kind),
-    });
-    operation.apply((f, value, ending) =>
-      interpreter.recordFault(f, value, { ...ending, ...mark })
-    );
-  };
-  const keptFaults = options.keepFaults && new Set(options.keepFaults);
-  /** The number of the active fault in each cycle. */
-  const activeFaults = new Map<FaultCycle, number>();
-  for (const [i, kind] of inCycleOrder(options.nemesis).entries()) {
-    const cycle = cycles[i];
-    const delays = faultDelays(kind, options, idle, faultRandom);
-    let active = false;
-    let isKept = true;
-    const next = () => {
-      scheduler.after(delays.next().value, () => {
-        if (over) return;
-        const operation = active
-          ? cycle.end()
-          : drawFault(kind, cycle, options);
-        if (operation === undefined && !active) return next();
-        active = !active;
-        if (active) {
-          const n = size.faults++;
-          size.faultKinds.push(kind);
-          isKept = keptFaults?.has(n) ?? true;
-          if (isKept) activeFaults.set(cycle, n);
-        }
-        if (isKept && operation) perform(operation, activeFaults.get(cycle));
-        if (!active) activeFaults.delete(cycle);
-        next();
-      });
-    };
-    next();
-  }
-  scriptRunner.begin(
-    scheduler,
-    (f, value, marks) =>
-      interpreter.recordFault(f, value, { byHand: true, ...marks }),
-  );
-  const endFaults = () => {
-    if (over) return;
-    over = true;
-    for (const cycle of cycles) {
-      const operation = cycle.end();
-      if (operation) perform(operation, activeFaults.get(cycle));
-    }
-    scriptRunner.end();
-  };
-  const sleep = (ms: number) =>
-    new Promise<void>((resolve) => scheduler.after(ms, resolve));
-  if (idle > 0) await sleep(idle);
-  let timeLimitMs = options.timeLimitSeconds * 1000;
-  const { recoversWithinSeconds, faultScript } = options;
-  if (
-    recoversWithinSeconds !== undefined && (cycles.length > 0 || faultScript)
-  ) {
-    scheduler.after(timeLimitMs, endFaults);
-    // A client may need a full timeout before it sends its next request.
-    timeLimitMs += recoversWithinSeconds * 1000 + CLIENT_TIMEOUT;
-  }
-  const keptOps = options.keepOps && new Set(options.keepOps);
+  const { options, world, spec, interpreter, faults } = run;
+  const { scheduler, driver, launcher: { idle = 0 } } = world;
+  faults.begin(idle);
+  if (idle > 0) await sleep(scheduler, idle);
+
+  const durationMs = planMainPhase(run);
   if (driver !== undefined) {
-    const { generator } = spec;
-    size.mainOperations = await driver.run({
+    progress.mainOperations = await driver.run({
       interpreter,
-      generator,
-      faults: scriptRunner,
+      generator: spec.generator,
+      faults: faults.scriptRunner,
     });
   } else if (options.rate > 0) {
-    const pace: PhasePace = {
-      gap: () => 1000 / options.rate,
-      timeLimitMs,
-      performs(n) {
-        size.mainOperations = n + 1;
-        if (n < MAX_STARTS) {
-          size.operationStarts.push(interpreter.history.length);
-        }
-        return keptOps?.has(n) ?? true;
-      },
-    };
-    if (isProbing(options)) await interpreter.openPhase(spec.generator, pace);
-    else await interpreter.phase(spec.generator, pace);
+    await runRandomOperations(run, durationMs, progress);
   } else {
-    await sleep(timeLimitMs);
+    await sleep(scheduler, durationMs);
   }
-  endFaults();
+  faults.end();
+
   let unanswered: readonly Invocation[] | undefined;
   if (spec.finalGenerator) {
-    const endIdle = meter?.beginIdle(RECOVERY);
-    await sleep(RECOVERY * 1000);
-    endIdle?.();
-    for (const cycle of cycles) cycle.close?.(true);
-    scriptRunner.close(true);
-    const pace = {
-      gap: spec.finalGap ?? (() => 1),
-      timeLimitMs: spec.finalTimeLimit ?? RECOVERY * 1000,
-    };
-    await interpreter.phase(spec.finalGenerator, pace);
-    const again = spec.lookAgain?.(interpreter.history);
-    if (again) {
-      await sleep(RECOVERY * 1000);
-      await interpreter.phase(again, pace);
-    }
+    await runFinalPhase(run, spec.finalGenerator);
   } else if (spec.readBack && isProbing(options)) {
-    const reads = new RepeatedReads(spec.readBack(interpreter.history));
-    await interpreter.phase(reads, {
-      gap: reads.gap,
-      timeLimitMs: RECOVERY * 1000,
-    });
-    unanswered = reads.unanswered;
+    const reads = spec.readBack(interpreter.history);
+    unanswered = await repeatReads(interpreter, reads);
   }
+  const { recoversWithinSeconds } = options;
   if (recoversWithinSeconds !== undefined) {
     await recheckData(interpreter, spec, recoversWithinSeconds, unanswered);
   }
   interpreter.close();
+}
+
+/**
+ * Returns the duration of the main phase, in ms. With `--recovers-within`, the
+ * phase outlasts the faults, so their end is scheduled for the time limit.
+ */
+function planMainPhase({ options, world, faults }: ReadyRun): number {
+  const { recoversWithinSeconds, nemesis, faultScript } = options;
+  const timeLimitMs = options.timeLimitSeconds * 1000;
+  const hasFaults = nemesis.length > 0 || Boolean(faultScript);
+  if (recoversWithinSeconds === undefined || !hasFaults) return timeLimitMs;
+  world.scheduler.after(timeLimitMs, () => faults.end());
+  // A client may need a full timeout before it sends its next request.
+  const recoveryMs = recoversWithinSeconds * 1000 + CLIENT_TIMEOUT;
+  return timeLimitMs + recoveryMs;
+}
+
+/** Runs the workload's operations at the rate of `--rate`. */
+function runRandomOperations(
+  { options, spec, interpreter }: ReadyRun,
+  timeLimitMs: number,
+  progress: LoadProgress,
+): Promise<unknown> {
+  const keptOps = options.keepOps && new Set(options.keepOps);
+  const pace: PhasePace = {
+    gap: () => 1000 / options.rate,
+    timeLimitMs,
+    performs(n) {
+      progress.mainOperations = n + 1;
+      if (n < MAX_STARTS) {
+        progress.operationStarts.push(interpreter.history.length);
+      }
+      return keptOps?.has(n) ?? true;
+    },
+  };
+  return isProbing(options)
+    ? interpreter.openPhase(spec.generator, pace)
+    : interpreter.phase(spec.generator, pace);
+}
+
+/** Lets the nodes recover, and then runs the workload's final operations. */
+async function runFinalPhase(
+  { world: { scheduler, meter }, spec, interpreter, faults }: ReadyRun,
+  generator: Generator,
+): Promise<void> {
+  const endIdle = meter?.beginIdle(RECOVERY);
+  await sleep(scheduler, RECOVERY * 1000);
+  endIdle?.();
+  faults.closeAfterRecovery();
+  const pace = {
+    gap: spec.finalGap ?? (() => 1),
+    timeLimitMs: spec.finalTimeLimit ?? RECOVERY * 1000,
+  };
+  await interpreter.phase(generator, pace);
+  const again = spec.lookAgain?.(interpreter.history);
+  if (again) {
+    await sleep(scheduler, RECOVERY * 1000);
+    await interpreter.phase(again, pace);
+  }
+}
+
+/** Repeats reads while the nodes recover, and returns the unanswered ones. */
+async function repeatReads(
+  interpreter: Interpreter,
+  invocations: readonly Invocation[],
+): Promise<readonly Invocation[]> {
+  const reads = new RepeatedReads(invocations);
+  await interpreter.phase(reads, {
+    gap: reads.gap,
+    timeLimitMs: RECOVERY * 1000,
+  });
+  return reads.unanswered;
+}
+
+function sleep(scheduler: Scheduler, ms: number): Promise<void> {
+  return new Promise((resolve) => scheduler.after(ms, resolve));
 }
