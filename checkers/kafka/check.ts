@@ -6,7 +6,7 @@ import { describedDraft } from "../findings/build.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
 import { faultPeriods } from "../run/faults.ts";
-import { findCommitAnomalies, isFinal } from "./commits.ts";
+import { findCommitAnomalies } from "./commits.ts";
 import {
   findConflicts,
   findMissing,
@@ -18,7 +18,7 @@ import { Describer } from "./descriptions.ts";
 import { kafkaFindings, paragraphOf } from "./findings.ts";
 import { findMissingAtNodes } from "./missing_at_nodes.ts";
 import { worstLag } from "./lag.ts";
-import { assigns, Logs } from "./logs.ts";
+import { assigns, isFinal, Logs } from "./logs.ts";
 import { findDisorder } from "./order.ts";
 import { Formatter, meanings } from "./words.ts";
 import {
@@ -108,13 +108,10 @@ function check(
   const late = findMissing(logs, format, describer, anomalies);
   findMissingAtNodes(logs, format, describer, anomalies);
   const pollsAreIncomplete = findDisorder(logs, format, describer, anomalies);
-  const compared = findCommitAnomalies(
-    logs,
-    format,
-    anomalies,
+  const compared = findCommitAnomalies(logs, format, anomalies, {
     checkConvergence,
-    options.sharedCommits ?? false,
-  );
+    sharedCommits: options.sharedCommits ?? false,
+  });
   const hasRealTime = tableOf(history)?.hasRealTime ?? true;
   findKafkaCycles(logs, format, anomalies, hasRealTime);
 

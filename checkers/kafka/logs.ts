@@ -535,3 +535,11 @@ function malformed(op: Op): UncheckableError {
       shorten(stringifyJson(op.value)),
   );
 }
+
+/**
+ * Checks whether a call belongs to the final phase, which begins once the nodes
+ * have had time to recover from the faults.
+ */
+export function isFinal({ invocation }: KafkaCall): boolean {
+  return invocation.final === true;
+}

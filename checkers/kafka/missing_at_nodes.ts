@@ -10,9 +10,9 @@
 import { type Op, who } from "../history.ts";
 import { capital, counted, type Integer, successor } from "@glomers/common";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
-import { isFinal } from "./commits.ts";
 import {
   assigns,
+  isFinal,
   type KafkaCall,
   type Logs,
   NONE,

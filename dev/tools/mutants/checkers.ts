@@ -107,8 +107,8 @@ const kafkaBugs: readonly CheckerBug[] = [
     name: "check-commit-goes-back",
     bug: "a committed offset may be lower than an acknowledged commit",
     file: "checkers/kafka/commits.ts",
-    from: "if (due && due[1] > offset) {",
-    to: "if (due && due[1] > Infinity) {",
+    from: "if (violated) {",
+    to: 'if (violated && violated.anomaly !== "lost-commit") {',
     test: `${TESTS}/kafka/check_test.ts`,
   },
 ];
