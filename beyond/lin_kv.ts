@@ -150,6 +150,8 @@ const RETRY_LIMIT = 5000;
 /** How long a node uses a relay before it tries the leader again, in ms. */
 const RELAY_DURATION = 5000;
 
+type StoreRaft = Raft<Batch, Result[]>;
+
 /**
  * Runs a node of the store.
  *
@@ -157,7 +159,7 @@ const RELAY_DURATION = 5000;
  */
 export default function linKv(
   node: Node,
-  watch?: (raft: Raft<Batch, Result[]>) => void,
+  watch?: (raft: StoreRaft) => void,
 ): void {
   /**
    * The minimum time between batches to the leader, and between the leader's
@@ -191,13 +193,50 @@ export default function linKv(
   });
   watch?.(raft);
 
+  /** Executes a request, which fails unless this node is the leader. */
+  async function lead({ batch, reads }: Forwarded): Promise<BatchResults> {
+    const [written] = await Promise.all([
+      batch.writes.length > 0 ? raft.propose(batch) : [],
+      reads.length > 0 ? raft.confirm() : undefined,
+    ]);
+    return { written: [...written], read: reads.map((op) => store.do(op)) };
+  }
+
+  const submit = forwardToLeader(node, raft, lead, {
+    interval,
+    electionTimeout: timeout,
+    hasDisk: disk !== undefined,
+  });
+  /**
+   * Submits an operation. Operations that arrive within the same interval are
+   * sent as one batch.
+   */
+  const perform = groupCommit(node, interval, submit, { patience: interval });
   serveClients(node, (op) => {
     if (raft.isMember) return perform(op);
     throw new RpcError(ErrorCode.notAMember, `${node.id} is not a member`);
   });
+  serveMembership(node, raft);
+}
 
-  // ------------------------------------------------------------- forwarding
+// ------------------------------------------------------------------ forwarding
 
+/**
+ * Carries the requests of this node and of other nodes to the leader, which
+ * executes them with `lead`.
+ *
+ * @returns a function that submits this node's operations
+ */
+function forwardToLeader(
+  node: Node,
+  raft: StoreRaft,
+  lead: (request: Forwarded) => Promise<BatchResults>,
+  { interval, electionTimeout, hasDisk }: {
+    readonly interval: number;
+    readonly electionTimeout: number;
+    readonly hasDisk: boolean;
+  },
+): (ops: readonly Op[]) => Promise<Result[]> {
   const roundTrip = new RoundTrip({
     initial: 300,
     min: 50,
@@ -222,7 +261,7 @@ export default function linKv(
       while (node.now() < deadline) {
         const dest = await chooseDestination(deadline);
         const [since = lastWrite + 1] = inFlight;
-        const by = disk ? node.id : node.incarnation;
+        const by = hasDisk ? node.id : node.incarnation;
         const batch = { by, life: raft.lives, since, writes };
         const done = dest && await attempt(dest, { batch, reads });
         if (!done) continue;
@@ -286,7 +325,7 @@ export default function linKv(
     // Wait at most one election timeout for a relay's reply, because the leader
     // may become directly reachable again in the meantime.
     const replyTimeout = isRelay
-      ? Math.min(roundTrip.timeout, timeout)
+      ? Math.min(roundTrip.timeout, electionTimeout)
       : roundTrip.timeout;
     // A single timeout may be caused by a lost or late reply, so switch to a
     // relay only after a second timeout.
@@ -311,22 +350,6 @@ export default function linKv(
     }
   }
 
-  /**
-   * Submits an operation. Operations that arrive within the same interval are
-   * sent as one batch.
-   */
-  const perform = groupCommit(node, interval, submit, { patience: interval });
-
-  // ----------------------------------------------------------------- leader
-
-  async function lead({ batch, reads }: Forwarded): Promise<BatchResults> {
-    const [written] = await Promise.all([
-      batch.writes.length > 0 ? raft.propose(batch) : [],
-      reads.length > 0 ? raft.confirm() : undefined,
-    ]);
-    return { written: [...written], read: reads.map((op) => store.do(op)) };
-  }
-
   node.on(forward, async (request) => {
     const { leader } = raft;
     if (raft.isLeader || leader === undefined || request.isPassedOn) {
@@ -336,8 +359,13 @@ export default function linKv(
     return await node.rpc(leader, relayed, { timeout: roundTrip.timeout });
   });
 
-  // ------------------------------------------------------------- membership
+  return submit;
+}
 
+// ------------------------------------------------------------------ membership
+
+/** Serves the requests to add and remove members. */
+function serveMembership(node: Node, raft: StoreRaft): void {
   async function changeMembers(id: string, isMember: boolean): Promise<void> {
     if (!node.ids.includes(id)) {
       throw new RpcError(ErrorCode.malformedRequest, `unknown node ${id}`);
