@@ -27,7 +27,7 @@ interface Lane {
 }
 
 /** A message that carries the value. */
-interface Hop {
+export interface Hop {
   /** The index of the message in `run.messages`. */
   readonly message: number;
   readonly type: string;
