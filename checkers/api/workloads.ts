@@ -35,6 +35,7 @@ export {
   needsSecondRound,
 } from "../txn/register/convergence.ts";
 export { checkRwRegister } from "../txn/register/rw_register.ts";
+/** @internal */
 export { elleFields } from "../txn/result.ts";
 export { checkEcho } from "../workloads/echo.ts";
 export { checkUniqueIds } from "../workloads/unique_ids.ts";

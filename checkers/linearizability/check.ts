@@ -44,7 +44,7 @@ export interface LinearizabilityOptions {
    * Whether the caller needs only the verdict. If so, violations are not
    * explained.
    *
-   * @internal
+   * @default false
    */
   readonly isProbe?: boolean;
 }

@@ -3,12 +3,12 @@
  * results in Node.js and in a browser as the library does in Deno.
  */
 import assert from "node:assert/strict";
-import ts from "typescript";
 import * as library from "@glomers/checkers";
 import { type History } from "@glomers/checkers/history";
 import { toEdn } from "@glomers/store";
 import { modulesBelow } from "@glomers/test-support/system";
 import { brokenLinks } from "../links.ts";
+import { assertCompiles } from "./compiles.ts";
 import { Installed } from "./npm.ts";
 import { show, testPage } from "@glomers/test-support/browser";
 import { trial } from "./trial.js";
@@ -186,26 +186,7 @@ check("", counter);
 check(read, "rw-register", { consistencyModels: [1] });
 `,
     );
-    for (const bundler of [false, true]) {
-      const program = ts.createProgram([`${app.folder}/main.ts`], {
-        lib: ["lib.es2022.d.ts", "lib.dom.d.ts", "lib.dom.asynciterable.d.ts"],
-        module: bundler ? ts.ModuleKind.ESNext : ts.ModuleKind.NodeNext,
-        moduleResolution: bundler
-          ? ts.ModuleResolutionKind.Bundler
-          : ts.ModuleResolutionKind.NodeNext,
-        noEmit: true,
-        skipLibCheck: bundler, // Check the declarations in only one configuration.
-        strict: true,
-        target: ts.ScriptTarget.ES2022,
-        types: [],
-      });
-      const faults = ts.getPreEmitDiagnostics(program).map((diagnostic) =>
-        `${diagnostic.file?.fileName}: ${
-          ts.flattenDiagnosticMessageText(diagnostic.messageText, "\n")
-        }`
-      );
-      assert.deepEqual(faults, []);
-    }
+    assertCompiles(`${app.folder}/main.ts`);
   },
 );
 

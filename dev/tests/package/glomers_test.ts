@@ -7,6 +7,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { compareInstallations } from "./command_lines.ts";
+import { assertCompiles } from "./compiles.ts";
 import { DENO_CACHE, UserProjects } from "./user_project.ts";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
@@ -22,6 +23,10 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** The page whose `yaml` blocks the tests run. */
 const page = Deno.readTextFileSync(`${root}docs/testing.md`);
+
+const LIBRARIES: readonly string[] = Object.keys(manifest.exports)
+  .filter((path) => path !== "./package.json")
+  .map((path) => path.replace(".", "glomers"));
 
 const libraryNode = `import { type Node, run } from "glomers";
 
@@ -257,6 +262,15 @@ testPackage("the pages that the code names are included", async () => {
   }
 });
 
+testPackage("the declarations compile without skipLibCheck", async () => {
+  const there = await projects.fromArchive();
+  await there.write(
+    "main.mts",
+    LIBRARIES.map((name, i) => `export * as m${i} from "${name}";\n`).join(""),
+  );
+  assertCompiles(`${there.folder}/main.mts`);
+});
+
 testPackage("publint accepts the archive", async () => {
   const there = await projects.fromArchive();
   await there.succeed(
@@ -294,9 +308,7 @@ testPackage("no library replaces a built-in of its host", async () => {
     `${import.meta.dirname}/guest.mjs`,
     `${there.folder}/guest.mjs`,
   );
-  for (const path of Object.keys(manifest.exports)) {
-    if (path === "./package.json") continue;
-    const library = path.replace(".", "glomers");
+  for (const library of LIBRARIES) {
     const { code, out, err } = await there.run(`node guest.mjs ${library}`);
     assert.equal(code, 0, err);
     const { replaced, added } = JSON.parse(out);
