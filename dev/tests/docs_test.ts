@@ -633,7 +633,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "allow-all",
     "name",
     "config", // deno
-    "no-save",
+    "save-dev",
     "array",
     "parsable",
     "wrap",

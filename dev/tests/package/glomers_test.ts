@@ -379,7 +379,6 @@ testPackage("the documented extensions need no clone", async (test) => {
 
 testPage("glomers: the checkers can be bundled for a browser", async () => {
   const there = await projects.fromArchive();
-  await there.write("package.json", '{"dependencies":{"glomers":"*"}}');
   await there.write(
     "app.js",
     `import { check, readHistory } from "glomers/checkers";

@@ -113,7 +113,10 @@ export class UserProjects {
     const { folder } = await this.fromGit();
     const project = this.empty();
     await project.succeed(`npm pack "${folder}/node_modules/glomers"`);
-    await project.succeed("npm install --no-save ./glomers-*.tgz");
+    const manual = Deno.readTextFileSync(`${INSTALLATION}docs/testing.md`);
+    const [install] = /^npm install .*/m.exec(manual) ?? assert.fail();
+    // The second command removes the package unless the first has saved it.
+    await project.succeed(`${install} && npm install`);
     return project;
   }
 
