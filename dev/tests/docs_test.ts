@@ -634,6 +634,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "name",
     "config", // deno
     "save-dev",
+    "no-install",
     "array",
     "parsable",
     "wrap",

@@ -9,7 +9,7 @@
 let program = (): string => "./run.sh";
 
 /**
- * Sets the prefix of printed commands, such as `npx glomers`. It is determined
+ * Sets the prefix of printed commands, such as `./run.sh`. It is determined
  * on demand, because that involves a search of PATH.
  */
 export function callAs(words: () => string): void {
@@ -17,7 +17,7 @@ export function callAs(words: () => string): void {
 }
 
 /**
- * Returns the shell text that runs a command, such as `npx glomers test`.
+ * Returns the shell text that runs a command, such as `./run.sh test`.
  *
  * @param command the command's name, or the empty string for the program alone
  */

@@ -152,11 +152,11 @@ testPackage(
     await test.step("the help lists only commands that exist", async () => {
       const { code, out } = await there.run("npx glomers");
       assert.equal(code, 0);
-      assert.match(out, /^Usage: npx glomers COMMAND$/m);
+      assert.match(out, /^Usage: npx --no-install glomers COMMAND$/m);
       assert.doesNotMatch(out, /run\.sh|deno task/);
-      assert.match(
-        (await there.run("npx glomers --version")).out,
-        /^\d+\.\d+\.\d+\n$/,
+      assert.equal(
+        await there.succeed("npx --no-install glomers --version"),
+        `${manifest.version}\n`,
       );
     });
   },
@@ -188,7 +188,7 @@ export default function forgetful(node: Node): void {
   );
   assert.equal(code, 1, out + err);
   assert.match(err, /Fetching Deno/);
-  assert.match(out, / npx glomers simulate /);
+  assert.match(out, / npx --no-install glomers simulate /);
 });
 
 for (
@@ -469,7 +469,9 @@ testPackage("scripts for Deno and other executables run", async (test) => {
         const line = `npx glomers simulate ${flags} --bin ${bin} --seeds 2`;
         const { code, out, err } = await there.run(line);
         assert.equal(code, expected, out + err);
-        if (expected === 1) assert.match(out, / npx glomers simulate .*--bin /);
+        if (expected === 1) {
+          assert.match(out, / npx --no-install glomers simulate .*--bin /);
+        }
       },
     });
   }

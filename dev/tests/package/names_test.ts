@@ -2,6 +2,8 @@
  * The docs call the package `glomers`, and its released name still resolves.
  */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import manifest from "../../../package.json" with { type: "json" };
 
 const entryPoints = Object.keys(manifest.exports)
@@ -16,4 +18,25 @@ Deno.test("package names: both resolve to the same sources in a clone", () => {
       import.meta.resolve(`@gossip-glomers/maelstrom${entryPoint}`),
     );
   }
+});
+
+// cspell:ignore bunx
+
+/** A command or specifier that looks up one of our names in a registry. */
+const DOWNLOAD =
+  /\b(?:(?:npx|bunx|(?:p?npm|yarn|bun|deno)\s+(?:i|install|add|exec|x|dlx))(?:[\s,]+(?!--no-install|--name)-[\w-]+)*[\s,]+|npm:|jsr:)@?(?:gossip-)?glomers(?!-\S*\.tgz|\.t)/;
+
+Deno.test("package names: no page, template or message downloads them", () => {
+  for (const text of ["npx -y\nglomers", "npm i -D glomers", "npm:glomers"]) {
+    assert.match(text, DOWNLOAD);
+  }
+  const files = execFileSync(
+    "git",
+    ["grep", "-IlE", "npx|npm|yarn|bun|jsr|deno ", "--", ":!*tests/*"],
+    { cwd: INSTALLATION, encoding: "utf8" },
+  ).trimEnd().split("\n");
+  const unsafe = files.filter((file) =>
+    DOWNLOAD.test(Deno.readTextFileSync(INSTALLATION + file))
+  );
+  assert.deepEqual(unsafe, []);
 });

@@ -49,6 +49,7 @@ export class UserProject {
         npm_config_audit: "false",
         npm_config_update_notifier: "false",
         ...Object.fromEntries(registries),
+        npm_config_yes: "false", // npx must not download a missing package.
         ...variables,
       },
     }).output();

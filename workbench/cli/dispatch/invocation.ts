@@ -13,6 +13,13 @@ import { findOnPath } from "@glomers/cluster/search-path";
 export const EXECUTABLE: string = INSTALLATION +
   (IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh");
 
+/**
+ * The command that starts an installed package. We do not own the name on npm,
+ * so npx must never download it. The shorter `--no` would make npx take flags
+ * such as `--version` for itself.
+ */
+const NPX = "npx --no-install glomers";
+
 /** An upper bound on the size of a script that only starts glomers, in bytes. */
 const MAX_SCRIPT_SIZE = 16_384;
 
@@ -27,7 +34,7 @@ export function invocation(): string {
   const inherited = Deno.env.get("GLOMERS_CALLED_AS");
   if (inherited) return inherited;
   if (IS_PACKAGE && Deno.env.get("npm_command") === "exec") {
-    return "npx glomers";
+    return NPX;
   }
   const path = IS_PACKAGE ? globalThis.process.argv[1] : runShPath();
   if (path !== undefined) {
@@ -46,7 +53,7 @@ export function invocation(): string {
 export function calledFrom(folder: string): string {
   const here = calledAs("");
   // npx finds the package only below the folder that contains node_modules.
-  const worksThere = here === "npx glomers"
+  const worksThere = here === NPX
     ? `${folder}${sep}`.startsWith(join(resolve(INSTALLATION, "../.."), sep))
     : !here.includes("/") || /^'?\//.test(here);
   return worksThere ? here : quoted([EXECUTABLE]);
