@@ -1,4 +1,4 @@
-# Builds the files of a release and keeps them as an artifact of the run. It
+# Tests a release, builds its files and keeps them as an artifact of the run. It
 # publishes nothing. This workflow passes actionlint, but has not run yet.
 name: Release
 
@@ -10,7 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+
   build:
+    needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
