@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { compareInstallations } from "./command_lines.ts";
 import { assertCompiles } from "./compiles.ts";
+import { testKilledCommands } from "./killed_commands.ts";
 import { DENO_CACHE, UserProjects } from "./user_project.ts";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
@@ -226,6 +227,10 @@ for (
     });
   });
 }
+
+testPackage("a killed command leaves no process running", async (test) => {
+  await testKilledCommands(test, (await projects.fromArchive()).folder);
+});
 
 testPackage("every installation gives the same results", async (test) => {
   const { folder } = await projects.fromArchive();

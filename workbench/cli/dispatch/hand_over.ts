@@ -4,7 +4,9 @@
  * @module
  */
 import { spawn, type SpawnOptions } from "node:child_process";
+import process from "node:process";
 import { RunError } from "@glomers/common";
+import { LAUNCHER_VARIABLE } from "../terminal/launchers.ts";
 
 /**
  * Runs Deno on this process's terminal, and returns its exit code.
@@ -16,10 +18,14 @@ export function handOver(
   deno: string,
   args: readonly string[],
   signal: AbortSignal,
-  options: Pick<SpawnOptions, "cwd" | "env"> = {},
+  { cwd, env = process.env }: Pick<SpawnOptions, "cwd" | "env"> = {},
 ): Promise<number> {
   signal.throwIfAborted();
-  const child = spawn(deno, args, { ...options, stdio: "inherit" });
+  const child = spawn(deno, args, {
+    cwd,
+    env: { ...env, [LAUNCHER_VARIABLE]: `${process.pid}` },
+    stdio: "inherit",
+  });
   signal.addEventListener("abort", () => child.kill("SIGINT"));
   return new Promise((resolve, reject) => {
     child.once("error", ({ message }) => {

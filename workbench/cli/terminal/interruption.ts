@@ -4,6 +4,7 @@
  * @module
  */
 import { onOutputFailure } from "@glomers/terminal/streams";
+import { onLauncherExit } from "./launchers.ts";
 
 const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
@@ -16,8 +17,8 @@ const REPEAT_DELAY = 1000;
 /** The interruption state of a command. */
 export interface Interruption {
   /**
-   * Aborted when the process receives a signal, or when a write to stdout or
-   * stderr fails.
+   * Aborted when the process receives a signal, when its launcher ends, or when
+   * a write to stdout or stderr fails.
    */
   readonly signal: AbortSignal;
   /**
@@ -50,6 +51,7 @@ export function listenForInterruption(): Interruption {
     controller.abort();
   };
   onOutputFailure(interrupt);
+  onLauncherExit(() => interrupt(128 + numbers.SIGHUP));
   const signals = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
   let firstAt: number | undefined;
   for (const signal of signals) {
