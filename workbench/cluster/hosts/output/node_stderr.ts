@@ -12,9 +12,11 @@ import { STATE_PREFIX } from "./state_lines.ts";
 /** The number of lines that are shown when the node fails. */
 const TAIL = 12;
 const GO_CRASH = /^(?:panic|fatal error):/;
+/** Deno's advice to install our name from npm, where we do not own it. */
+const INSTALL_HINT = /deno add \S*glomers/;
 
 const isQuotable = (line: string): boolean =>
-  line !== "" && !line.startsWith(STATE_PREFIX);
+  line !== "" && !line.startsWith(STATE_PREFIX) && !INSTALL_HINT.test(line);
 
 /** Only the ends of a long line are searched, because every line is checked. */
 const isRoutine = (line: string): boolean =>
