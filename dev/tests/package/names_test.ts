@@ -22,6 +22,9 @@ Deno.test("package names: both resolve to the same sources in a clone", () => {
 
 // cspell:ignore bunx
 
+const SEARCHED =
+  "*.md .github beyond checkers dev docs examples exercises lessons lib workbench";
+
 /** A command or specifier that looks up one of our names in a registry. */
 const DOWNLOAD =
   /\b(?:(?:npx|bunx|(?:p?npm|yarn|bun|deno)\s+(?:i|install|add|exec|x|dlx))(?:[\s,]+(?!--no-install|--name)-[\w-]+)*[\s,]+|npm:|jsr:)@?(?:gossip-)?glomers(?!-\S*\.tgz|\.t)/;
@@ -31,8 +34,8 @@ Deno.test("package names: no page, template or message downloads them", () => {
     assert.match(text, DOWNLOAD);
   }
   const files = execFileSync(
-    "git",
-    ["grep", "-IlE", "npx|npm|yarn|bun|jsr|deno ", "--", ":!*tests/*"],
+    "sh",
+    ["-c", `grep -rIl --exclude-dir=tests glomers ${SEARCHED}`],
     { cwd: INSTALLATION, encoding: "utf8" },
   ).trimEnd().split("\n");
   const unsafe = files.filter((file) =>
