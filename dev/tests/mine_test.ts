@@ -15,6 +15,13 @@ const careless = `export const n: number   = "1"; debugger
 Deno.test("this fails", () => { throw new Error("it was run") })
 `;
 
+const TYPECHECK = [
+  "run",
+  "--allow-all",
+  `--config=${root}deno.json`,
+  `${root}dev/tools/typecheck.ts`,
+];
+
 /** The files to copy. Other files that the settings name are created empty. */
 const copied = [
   "deno.json",
@@ -48,11 +55,12 @@ async function withProject(
   test: (
     deno: (...args: string[]) => Promise<{ success: boolean; text: string }>,
   ) => Promise<void>,
+  moreFiles: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const folder = await Deno.makeTempDir();
   try {
     for (const name of copied) cpSync(`${root}${name}`, `${folder}/${name}`);
-    for (const [name, text] of Object.entries(files)) {
+    for (const [name, text] of Object.entries({ ...files, ...moreFiles })) {
       const path = `${folder}/${name}`;
       await Deno.mkdir(dirname(path), { recursive: true });
       await Deno.writeTextFile(path, text);
@@ -97,7 +105,7 @@ Deno.test(
         const args of [
           ["fmt", "--check"],
           ["lint"],
-          ["task", "typecheck"],
+          TYPECHECK,
           ["test", "--no-check", "--lock=deno.lock", "--frozen"],
         ]
       ) {
@@ -107,3 +115,22 @@ Deno.test(
       }
     }),
 );
+
+for (
+  const [file, code] of [
+    ["tests/wrong_test.ts", "export const title: string = document.title;"],
+    ["workbench/lab/wrong.tsx", "export const title: number = document.title;"],
+    ["checkers/wrong.ts", "export const pid: string = Deno.pid;"],
+  ]
+) {
+  Deno.test(
+    `typecheck: an error in ${file} is reported`,
+    needs("TRIES=all"),
+    () =>
+      withProject(async (deno) => {
+        const { success, text } = await deno(...TYPECHECK);
+        assert.equal(success, false);
+        assert.ok(text.startsWith(`${file}(1,`), text);
+      }, { [file]: code }),
+  );
+}

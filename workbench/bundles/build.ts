@@ -19,6 +19,7 @@ export interface DenoGraph {
     readonly npmPackage?: string;
     readonly dependencies?: readonly {
       readonly specifier: string;
+      readonly type?: { readonly specifier?: string };
       readonly code?: { readonly specifier?: string };
     }[];
   }[];

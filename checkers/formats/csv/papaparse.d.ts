@@ -1,6 +1,6 @@
 /**
- * The result of Papa Parse's incremental parser. This file declares only that
- * parser, because we use nothing else from the library.
+ * The result of Papa Parse's incremental parser. This file declares only the
+ * parts of the library that we use.
  */
 interface Rows {
   readonly data: string[][];
@@ -21,6 +21,10 @@ declare const Papa: {
      */
     parse(text: string, begin: number, ignoreLastRow: boolean): Rows;
   };
+  unparse(
+    rows: readonly (readonly unknown[])[],
+    config: { readonly escapeFormulae: RegExp; readonly newline: string },
+  ): string;
 };
 
 export default Papa;

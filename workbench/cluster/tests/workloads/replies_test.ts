@@ -18,6 +18,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
+import { rawJSON } from "@glomers/maelstrom/basics";
 
 const wording = loadWording(import.meta.url);
 
@@ -207,12 +208,7 @@ Deno.test("replies: a set that is null at the end has lost its elements", async 
 // ------------------------------------------------------ integers and floats
 
 /** Encodes an integer as a float, such as 2.0, as other languages may. */
-const float = (n: number): number => {
-  const { rawJSON } = JSON as typeof JSON & {
-    rawJSON(text: string): number;
-  };
-  return rawJSON(`${n}.0`);
-};
+const float = (n: number): number => rawJSON(`${n}.0`) as number;
 
 for (
   const [workload, program, type, ...facts] of [

@@ -1,0 +1,164 @@
+/**
+ * `deno task typecheck` checks the project with TypeScript's native compiler,
+ * which needs a fraction of the time of `deno check`. CI runs both.
+ *
+ * The compiler does not read `deno.json`, so it runs in a temporary folder that
+ * links to the sources and packages, with the imports that Deno has resolved.
+ *
+ * @module
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { globSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { DenoGraph } from "@glomers/bundles";
+import { arch, platform } from "node:process";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import config from "../../deno.json" with { type: "json" };
+
+// These are not in `deno.json`, so that users of the tools never download them.
+const COMPILER = `npm:@typescript/typescript-${platform}-${arch}@7.1.2`;
+const NODE_TYPES = "npm:@types/node@24.19.5";
+
+const SOURCES = [
+  "*.ts",
+  "{beyond,checkers,dev,examples,exercises,lessons,lib,tests,workbench}/**/*.{ts,tsx}",
+];
+/** `.ci/databases` checks this file, which needs a database driver. */
+const EXCLUDED = "examples/postgres.ts";
+
+/** The options with which the compiler behaves like `deno check`. */
+const DENO_OPTIONS = {
+  allowImportingTsExtensions: true,
+  allowJs: true,
+  isolatedModules: true,
+  jsx: "react-jsx",
+  jsxImportSource: "preact",
+  module: "preserve",
+  moduleDetection: "force",
+  noEmit: true,
+  noImplicitOverride: true,
+  preserveSymlinks: true,
+  skipLibCheck: true,
+  strict: true,
+  target: "esnext",
+  types: ["node"],
+};
+
+/** The packages whose `deno.json` adds the types of the DOM. */
+const BROWSER_CODE = /^workbench\/(lab|viewer)\//;
+
+/** Deno treats a package without declarations as `any`. */
+const UNTYPED_PACKAGES = 'declare module "@pkgjs/parseargs";';
+
+const outputOfDeno = (...args: string[]): string =>
+  execFileSync(Deno.execPath(), args, {
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+
+const graphOf = (...args: string[]): DenoGraph =>
+  JSON.parse(outputOfDeno("info", "--quiet", "--json", ...args));
+
+/** Links the project's files and the packages of the graphs into a folder. */
+function linkInto(folder: string, graphs: readonly DenoGraph[]): void {
+  const targets = new Map<string, string>();
+  for (const { name } of Deno.readDirSync(".")) {
+    if (name !== "node_modules") targets.set(name, resolve(name));
+  }
+  for (const { modules, npmPackages } of graphs) {
+    // Of several versions of a package, the one that we import comes last.
+    const imported = modules.flatMap(({ npmPackage }) => npmPackage ?? []);
+    for (const id of [...Object.keys(npmPackages), ...imported]) {
+      const { name, localPath } = npmPackages[id];
+      targets.set(`node_modules/${name}`, localPath);
+    }
+  }
+  for (const [path, target] of targets) {
+    Deno.mkdirSync(dirname(join(folder, path)), { recursive: true });
+    Deno.symlinkSync(target, join(folder, path));
+  }
+}
+
+/** Returns the imports that an import map or `@ts-types` redirects. */
+function pathsOf({ modules }: DenoGraph): Record<string, string[]> {
+  const paths: Record<string, string[]> = {};
+  const imports = modules.flatMap(({ dependencies = [] }) => dependencies);
+  for (const { specifier, code, type = code } of imports) {
+    const url = type?.specifier;
+    if (url === undefined || /^(\.|file:|node:)/.test(specifier)) continue;
+    if (url.startsWith("file:")) {
+      paths[specifier] = [`./${relative(".", fileURLToPath(url))}`];
+    } else {
+      const name = url.replace(/^npm:\/?(.[^@]*)@[^/]*/, "$1");
+      if (name !== specifier) paths[specifier] = [`./node_modules/${name}`];
+    }
+  }
+  return paths;
+}
+
+/** Prints the type errors of files, and returns whether there are none. */
+function check(files: readonly string[], folder: string): boolean {
+  const write = (name: string, text: string): string => {
+    Deno.writeTextFileSync(join(folder, name), text, { createNew: true });
+    return join(folder, name);
+  };
+  const imports = files.map((file) => `import "${pathToFileURL(file)}";`);
+  const graph = graphOf(
+    ...LOCK_FLAGS,
+    "--config=deno.json",
+    write("all_sources.ts", imports.join("\n")),
+  );
+  linkInto(folder, [graph, graphOf("--no-config", NODE_TYPES)]);
+  const globals = write(
+    "deno_globals.d.ts",
+    // The output already contains Deno's libraries, which the compiler lacks.
+    outputOfDeno("types").replaceAll(
+      /^\/\/\/ <reference lib="(deno|node).*/gm,
+      "",
+    ) + UNTYPED_PACKAGES,
+  );
+  const groups = Map.groupBy(files, (file) => BROWSER_CODE.test(file));
+  return groups.entries().every(([hasDom, group], i) => {
+    const compilerOptions = {
+      ...DENO_OPTIONS,
+      ...config.compilerOptions,
+      lib: hasDom ? ["esnext", "dom"] : ["esnext"],
+      paths: pathsOf(graph),
+    };
+    const project = JSON.stringify({
+      files: [globals, ...group],
+      compilerOptions,
+    });
+    return compile(write(`tsconfig.${i}.json`, project));
+  });
+}
+
+function compile(project: string): boolean {
+  const [{ localPath }] = Object.values(
+    graphOf("--no-config", COMPILER).npmPackages,
+  );
+  // Several threads would each check the shared types again.
+  const flags = ["--project", project, "--singleThreaded"];
+  const { status, error } = spawnSync(join(localPath, "lib/tsc"), flags, {
+    cwd: dirname(project),
+    env: { ...Deno.env.toObject(), GOGC: "400" },
+    stdio: "inherit",
+  });
+  if (error !== undefined) throw error;
+  return status === 0;
+}
+
+const sources = globSync(SOURCES).filter((file) => file !== EXCLUDED);
+const folder = Deno.makeTempDirSync({ prefix: "glomers-types-" });
+try {
+  if (!check(sources, folder)) Deno.exitCode = 1;
+} finally {
+  Deno.removeSync(folder, { recursive: true });
+}
+// Further files, such as those in `mine/`, may import anything that Deno can.
+if (Deno.args.length > 0) {
+  const args = ["check", "--quiet", ...LOCK_FLAGS, ...Deno.args];
+  const { status } = spawnSync(Deno.execPath(), args, { stdio: "inherit" });
+  if (status !== 0) Deno.exitCode = 1;
+}
