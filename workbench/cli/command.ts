@@ -93,7 +93,7 @@ export function runCommand(
 }
 
 /** Prints an error, and returns the exit code for it. */
-function reportError(name: string, error: unknown): number {
+export function reportError(name: string, error: unknown): number {
   if (error instanceof UsageError) {
     warn(formatUsageError(calledAs(name), error));
     return 2;

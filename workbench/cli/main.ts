@@ -19,32 +19,50 @@ import {
   wantsHelp,
 } from "@glomers/flags/command";
 import { warn } from "@glomers/terminal";
-import { runToExit } from "./command.ts";
+import { type Job, reportError, runToExit } from "./command.ts";
 import { userCommands } from "./command_table.ts";
 import { type UserCommand } from "./dispatch/command_entry.ts";
 import { selectCommand } from "./dispatch/select_command.ts";
 
 /** Runs the command that a command line specifies, and ends the process. */
 export function main(words: readonly string[]): Promise<never> {
-  return runToExit(() => {
-    if (process.env.GLOMERS_EXPECTS_MAELSTROM) {
-      throw new RunError("This program is glomers, not the real Maelstrom.");
-    }
-    const repaired = repairDashes(words, warn);
-    const selection = selectCommand(repaired);
-    if ("task" in selection) {
-      const perform = async (signal: AbortSignal) => {
-        const { maintain } = await import("./commands/maintenance.ts");
-        return await maintain(selection.task, selection.args, signal);
-      };
-      return { name: selection.task, perform };
-    }
-    const { entry, args } = selection;
-    return {
-      ...entry,
-      perform: (signal) => perform(entry, args, repaired, signal),
+  return runToExit(() => jobOf(words));
+}
+
+/**
+ * Runs a command line like {@linkcode main}, but returns its exit code and leaves
+ * the process's signals and streams alone.
+ */
+export async function runCommandLine(
+  words: readonly string[],
+): Promise<number> {
+  let job: Job | undefined;
+  try {
+    job = jobOf(words);
+    return await job.perform(new AbortController().signal);
+  } catch (error) {
+    return reportError(job?.name ?? "", error);
+  }
+}
+
+function jobOf(words: readonly string[]): Job {
+  if (process.env.GLOMERS_EXPECTS_MAELSTROM) {
+    throw new RunError("This program is glomers, not the real Maelstrom.");
+  }
+  const repaired = repairDashes(words, warn);
+  const selection = selectCommand(repaired);
+  if ("task" in selection) {
+    const perform = async (signal: AbortSignal) => {
+      const { maintain } = await import("./commands/maintenance.ts");
+      return await maintain(selection.task, selection.args, signal);
     };
-  });
+    return { name: selection.task, perform };
+  }
+  const { entry, args } = selection;
+  return {
+    ...entry,
+    perform: (signal) => perform(entry, args, repaired, signal),
+  };
 }
 
 /** @param words the whole command line, with which Deno selects the same command */

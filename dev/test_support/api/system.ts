@@ -7,6 +7,7 @@ export { compiled, testWithC } from "../system/c_programs.ts";
 export { CheckFolder } from "../system/check_command.ts";
 export {
   captured,
+  glomers,
   normalized,
   rejection,
   rejections,

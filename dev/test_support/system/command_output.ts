@@ -5,6 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { format } from "node:util";
+import { runCommandLine } from "@glomers/cli";
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
 import { divert } from "@glomers/terminal";
@@ -22,6 +24,25 @@ export async function captured(
     return await printed(run);
   } finally {
     console.error = error;
+    divert("stdout");
+  }
+}
+
+/**
+ * Runs a command line in this process, and returns its exit code, stdout and
+ * stderr. Threads share their working directory, so paths must be absolute.
+ */
+export async function glomers(
+  ...words: readonly string[]
+): Promise<{ code: number; out: string; err: string }> {
+  const { log, error } = console;
+  const output = { out: "", err: "" };
+  console.log = (...values) => output.out += `${format(...values)}\n`;
+  console.error = (...values) => output.err += `${format(...values)}\n`;
+  try {
+    return { code: await runCommandLine(words), ...output };
+  } finally {
+    Object.assign(console, { log, error });
     divert("stdout");
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Lists the flags of a command.
  *
- * `deno run -A tests/released/flags.ts COMMAND...` prints one line per command.
+ * `deno run -A dev/tests/released/flags.ts COMMAND...` prints one line per command.
  *
  * @module
  */

@@ -5,10 +5,9 @@
 import assert from "node:assert/strict";
 import { flagsIn, outputOf } from "./flags.ts";
 import { RELEASES } from "@glomers/solutions/releases";
+import { glomers } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
-
-/** The commands that are tested by default. Each test starts a process. */
-const MAIN_COMMANDS = ["test", "simulate", "check"];
+import { maintainerCommands } from "@glomers/cli";
 
 const released = RELEASES.flatMap((commit) =>
   Deno.readTextFileSync(
@@ -23,11 +22,18 @@ const released = RELEASES.flatMap((commit) =>
 for (
   const [command, releases] of Map.groupBy(released, ({ command }) => command)
 ) {
+  // A maintainer's command always runs in a process of its own.
+  const isScript = command !== "test" &&
+    maintainerCommands.some(({ name }) => name === command);
   Deno.test(
     `released: the command ${command} keeps its flags`,
-    needs(!MAIN_COMMANDS.includes(command) && "TRIES=all"),
-    () => {
-      const current = flagsIn(outputOf(command, "--help"));
+    needs(isScript && "TRIES=all"),
+    async () => {
+      const current = flagsIn(
+        isScript
+          ? outputOf(command, "--help")
+          : (await glomers(command, "--help")).out,
+      );
       const gone = releases.flatMap(({ commit, flags }) =>
         flags.filter((flag) => !current.includes(flag))
           .map((flag) => `${flag} of ${commit}`)

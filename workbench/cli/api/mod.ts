@@ -10,4 +10,4 @@ export {
   stageCommand,
   userCommands,
 } from "../command_table.ts";
-export { main } from "../main.ts";
+export { main, runCommandLine } from "../main.ts";
