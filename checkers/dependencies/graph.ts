@@ -12,8 +12,11 @@ export class IntList {
   #items: Int32Array;
   length = 0;
 
-  /** @param capacity the number of items that fit before the list must grow */
-  constructor(capacity = 256) {
+  /**
+   * @param capacity the number of items that fit before the list must grow. V8
+   * allocates an array of the default size on its own heap, which is faster.
+   */
+  constructor(capacity = 16) {
     this.#items = new Int32Array(Math.max(1, capacity));
   }
 

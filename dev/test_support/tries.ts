@@ -1,6 +1,6 @@
 /**
  * Controls how many cases a search for counterexamples tries. By default it
- * tries a fixed tenth of them. With `TRIES=all`, which CI sets, it tries all.
+ * tries a fixed sample of them. With `TRIES=all`, which CI sets, it tries all.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { sized } from "@glomers/solutions/sizes";
 
 export { sized };
 
-const SHARE = sized({ quick: 10, full: 1 });
+const SHARE = sized({ quick: 20, full: 1 });
 
 /** Returns the number of cases to try out of a given total. */
 export const tries = (all: number): number => Math.ceil(all / SHARE);

@@ -48,9 +48,19 @@ export class Clock {
       isDelivery,
       callback,
     };
-    const later = this.#timers.findLastIndex(({ time }) => time > entry.time);
-    this.#timers.splice(later + 1, 0, entry);
+    this.#timers.splice(this.#countLaterThan(entry.time), 0, entry);
     return { cancel: () => void (entry.callback = undefined) };
+  }
+
+  #countLaterThan(time: number): number {
+    let low = 0;
+    let high = this.#timers.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#timers[middle].time > time) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   /** Lets `ms` milliseconds pass, or fewer if `event` resolves sooner. */

@@ -8,14 +8,13 @@ import { pathToFileURL } from "node:url";
 import { sized } from "../tries.ts";
 
 /**
- * The number of files per thread. Each thread spends over a second on loading
- * modules, so the groups are large. Most browser tests need `TRIES=all`.
+ * The number of files per thread. Each thread spends seconds on loading and
+ * optimizing the same code, so the groups are large unless their tests are slow.
  */
-const SHARE = {
-  pages: sized({ quick: 40, full: 5 }),
-  checkers: 16,
-  others: 32,
-};
+const SHARE = sized({
+  quick: { pages: 40, checkers: 64, others: 80 },
+  full: { pages: 5, checkers: 16, others: 32 },
+});
 
 function kindOf(path: string): keyof typeof SHARE {
   if (path.endsWith("_page_test.ts")) return "pages";
