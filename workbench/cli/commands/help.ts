@@ -22,6 +22,10 @@ import { findProjectRoot } from "../project/find_project.ts";
 
 const COLUMNS = 80;
 
+const WITHOUT_ARGUMENTS =
+  "Without arguments, ./run.sh runs every challenge, and ./run.sh test checks the\n" +
+  "  formatting, lint and types of this project and runs its tests.";
+
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {
   name: "new LANGUAGE DIR",
@@ -69,9 +73,10 @@ async function challengeHelp(table: CommandTable): Promise<string> {
  * named only once, because its path can be long.
  */
 function shortOverview(table: CommandTable): string {
-  const commands = findProjectRoot() === undefined
-    ? [forLearners, challengeRow(table)]
-    : projectRows(table);
+  const isInProject = findProjectRoot() !== undefined;
+  const commands = isInProject
+    ? projectRows(table)
+    : [forLearners, challengeRow(table)];
   const ids = challenges.flatMap((challenge) => label(challenge).split(" "));
   const isChallenge = (id: string) => ids.includes(id);
   return [
@@ -81,6 +86,7 @@ function shortOverview(table: CommandTable): string {
     "",
     ...formatStages("Challenges:", isChallenge),
     ...formatStages("Only in a project:", (id) => !isChallenge(id)),
+    ...IS_PACKAGE || isInProject ? [] : [WITHOUT_ARGUMENTS],
     "help COMMAND describes a command, and help --all lists every command.",
   ].join("\n");
 }

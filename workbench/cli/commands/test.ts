@@ -107,7 +107,8 @@ const syntax: Command = {
   },
   flagGroups: runFlagGroups,
   description: "Starts a cluster of processes, sends it requests, injects " +
-    "faults and checks the replies. Accepts the flags of `maelstrom test`.",
+    "faults and checks the replies. Accepts the flags of `maelstrom test`. " +
+    "In a clone, `./run.sh test` alone runs the project's own checks and tests.",
   flags: { ...maelstromFlags, ...additionalFlags },
   hidden: jepsenFlags,
   takesNodeArguments: true,
