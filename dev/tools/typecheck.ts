@@ -32,8 +32,7 @@ const DENO_OPTIONS = {
   allowImportingTsExtensions: true,
   allowJs: true,
   isolatedModules: true,
-  jsx: "react-jsx",
-  jsxImportSource: "preact",
+  lib: ["esnext"],
   module: "preserve",
   moduleDetection: "force",
   noEmit: true,
@@ -47,6 +46,11 @@ const DENO_OPTIONS = {
 
 /** The packages whose `deno.json` adds the types of the DOM. */
 const BROWSER_CODE = /^workbench\/(lab|viewer)\//;
+const BROWSER_OPTIONS = {
+  jsx: "react-jsx",
+  jsxImportSource: "preact",
+  lib: ["esnext", "dom"],
+};
 
 /** Deno treats a package without declarations as `any`. */
 const UNTYPED_PACKAGES = 'declare module "@pkgjs/parseargs";';
@@ -91,7 +95,8 @@ function pathsOf({ modules }: DenoGraph): Record<string, string[]> {
       paths[specifier] = [`./${relative(".", fileURLToPath(url))}`];
     } else {
       const name = url.replace(/^npm:\/?(.[^@]*)@[^/]*/, "$1");
-      if (name !== specifier) paths[specifier] = [`./node_modules/${name}`];
+      if (name === specifier) continue;
+      paths[specifier] = [`./node_modules/${name.replace(/\.js$/, ".d.ts")}`];
     }
   }
   return paths;
@@ -123,7 +128,7 @@ function check(files: readonly string[], folder: string): boolean {
     const compilerOptions = {
       ...DENO_OPTIONS,
       ...config.compilerOptions,
-      lib: hasDom ? ["esnext", "dom"] : ["esnext"],
+      ...hasDom && BROWSER_OPTIONS,
       paths: pathsOf(graph),
     };
     const project = JSON.stringify({
