@@ -6,6 +6,7 @@
 import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
 import { type Verdict } from "@glomers/search";
+import { folderWith } from "./files.ts";
 
 /** Program templates, keyed by the place where they run the given code. */
 export const places: Readonly<Record<string, (code: string) => string>> = {
@@ -29,28 +30,57 @@ export const places: Readonly<Record<string, (code: string) => string>> = {
     });`,
 };
 
-/** Runs a seed of a program, with other files in its folder. */
+type Files = Readonly<Record<string, string>>;
+
+const poolFor = (path: string): SeedPool =>
+  new SeedPool({ programs: [path], size: 1, timeout: 60 });
+
+/** Writes a program and its other files, and returns the program's path. */
+function writeProgram(folder: string, text: string, files: Files): string {
+  for (const [name, content] of Object.entries(files)) {
+    Deno.writeTextFileSync(`${folder}/${name}`, content);
+  }
+  const program = `${folder}/program.ts`;
+  Deno.writeTextFileSync(program, text);
+  return program;
+}
+
+function runSeed(pool: SeedPool, program: string, flags: string) {
+  const all = `-w echo --node-count 2 --time-limit 2 --seed x ${flags}`;
+  const args = [...all.trim().split(" "), "--program", program];
+  return pool.run({ run: parseRun(args), want: "hash" });
+}
+
+/** Runs a seed of a program in a new worker, with other files in its folder. */
 export async function runProgram(
   text: string,
-  files: Readonly<Record<string, string>> = {},
+  files: Files = {},
   flags = "",
 ): Promise<Verdict> {
-  const folder = await Deno.makeTempDir();
-  try {
-    for (const [name, content] of Object.entries(files)) {
-      await Deno.writeTextFile(`${folder}/${name}`, content);
-    }
-    const program = `${folder}/program.ts`;
-    await Deno.writeTextFile(program, text);
-    await using pool = new SeedPool({
-      programs: [program],
-      size: 1,
-      timeout: 60,
-    });
-    const all = `-w echo --node-count 2 --time-limit 2 --seed x ${flags}`;
-    const args = [...all.trim().split(" "), "--program", program];
-    return await pool.run({ run: parseRun(args), want: "hash" });
-  } finally {
-    await Deno.remove(folder, { recursive: true });
+  using folder = folderWith({});
+  const program = writeProgram(folder.path, text, files);
+  await using pool = poolFor(program);
+  return await runSeed(pool, program, flags);
+}
+
+/**
+ * Runs many programs in one worker, which takes a second to start. The worker
+ * may read their common folder, but no npm package.
+ */
+export class ProgramRunner implements AsyncDisposable {
+  readonly #folder = folderWith({});
+  readonly #pool = poolFor(this.#folder.path);
+  #runs = 0;
+
+  /** Like {@linkcode runProgram}, but in a subfolder such as `run-1`. */
+  run(text: string, files: Files = {}, flags = ""): Promise<Verdict> {
+    const folder = `${this.#folder.path}/run-${++this.#runs}`;
+    Deno.mkdirSync(folder);
+    return runSeed(this.#pool, writeProgram(folder, text, files), flags);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#pool.close();
+    this.#folder[Symbol.dispose]();
   }
 }

@@ -3,11 +3,18 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { places, runProgram } from "@glomers/test-support/guarded-program";
-import { assertMentions, loadWording, needs } from "@glomers/test-support";
+import {
+  places,
+  ProgramRunner,
+  runProgram,
+} from "@glomers/test-support/guarded-program";
+import { assertMentions, loadWording } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
+
+const RUN_FOLDER = /run-\d+/g;
 
 const root = fileURLToPath(new URL("../../../../../../", import.meta.url));
 
@@ -76,89 +83,200 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.pid", "Deno.pid"],
 ];
 
-Deno.test("machine guard: nondeterministic APIs are blocked, however they are reached", async () => {
-  const attempts = accesses.map(([name, code]) =>
-    `attempt(${JSON.stringify(name)}, () => ${code});`
-  );
-  const verdict = await runProgram(
-    `import crypto2 from "node:crypto";
-    import { Session } from "node:inspector";
-    import { createRequire } from "node:module";
-    import hooks from "node:perf_hooks";
-    import { cwd, pid } from "node:process";
-    import { DatabaseSync } from "node:sqlite";
-    import v8 from "node:v8";
-    import vm from "node:vm";
-    import * as worker from "node:worker_threads";
-    import required from "./package.cjs";
-    const kept = fetch;
-    const dynamic = await import("process");
-    const wrong = [];
-    function attempt(name, access) {
-      try {
-        access();
-        wrong.push(name + " is allowed");
-      } catch (error) {
-        const { message } = error;
-        const isRefused = error.constructor.name === "MachineAccess" &&
-          message.includes(name);
-        if (!isRefused) wrong.push(name + ": " + message);
-      }
-    }
-    ${attempts.join("\n")}
-    if (wrong.length > 0) throw new Error(wrong.join("; "));
-    ${places["a handler"]("")}`,
-    { "package.cjs": "exports.cwd = require('process').cwd;" },
-  );
-  assert.equal(verdict.valid, true, verdict.explanation.join());
-});
+Deno.test("machine guard", async (t) => {
+  await using runner = new ProgramRunner();
 
-for (const [place, programOf] of Object.entries(places)) {
-  Deno.test(
-    `machine guard: using the network in ${place} reports the alternative`,
-    needs(place !== "a handler" && "TRIES=all"),
-    async (t) => {
-      const message = await wording.rejects(
-        t,
-        runProgram(programOf("fetch('data:,')")),
-        { name: "UnusableProgram" },
+  await t.step(
+    "nondeterministic APIs are blocked, however they are reached",
+    async () => {
+      const attempts = accesses.map(([name, code]) =>
+        `attempt(${JSON.stringify(name)}, () => ${code});`
       );
-      assertMentions(message, "fetch()", "node.send()");
-      assert.match(message, /program\.ts:\d+/);
+      const verdict = await runner.run(
+        `import crypto2 from "node:crypto";
+      import { Session } from "node:inspector";
+      import { createRequire } from "node:module";
+      import hooks from "node:perf_hooks";
+      import { cwd, pid } from "node:process";
+      import { DatabaseSync } from "node:sqlite";
+      import v8 from "node:v8";
+      import vm from "node:vm";
+      import * as worker from "node:worker_threads";
+      import required from "./package.cjs";
+      const kept = fetch;
+      const dynamic = await import("process");
+      const wrong = [];
+      function attempt(name, access) {
+        try {
+          access();
+          wrong.push(name + " is allowed");
+        } catch (error) {
+          const { message } = error;
+          const isRefused = error.constructor.name === "MachineAccess" &&
+            message.includes(name);
+          if (!isRefused) wrong.push(name + ": " + message);
+        }
+      }
+      ${attempts.join("\n")}
+      if (wrong.length > 0) throw new Error(wrong.join("; "));
+      ${places["a handler"]("")}`,
+        { "package.cjs": "exports.cwd = require('process').cwd;" },
+      );
+      assert.equal(verdict.valid, true, verdict.explanation.join());
     },
   );
-}
 
-Deno.test("machine guard: MessageChannel has its own advice", async (t) => {
-  const message = await wording.rejects(
-    t,
-    runProgram(places["a handler"]("new MessageChannel()")),
-    { name: "UnusableProgram" },
-  );
-  assertMentions(message, "new MessageChannel()", "setImmediate()");
-});
+  for (const [place, programOf] of Object.entries(places)) {
+    await t.step(
+      `using the network in ${place} reports the alternative`,
+      async (t) => {
+        const message = await wording.rejects(
+          t,
+          runner.run(programOf("fetch('data:,')")),
+          { name: "UnusableProgram" },
+          [RUN_FOLDER],
+        );
+        assertMentions(message, "fetch()", "node.send()");
+        assert.match(message, /program\.ts:\d+/);
+      },
+    );
+  }
 
-Deno.test("machine guard: deterministic APIs are allowed", async () => {
-  const verdict = await runProgram(
-    `import { createHash } from "node:crypto";
-    import { resolve } from "node:path";
-    import { runInThisContext } from "node:vm";
-    import process from "node:process";` + places["a handler"](`
-      console.log(new Date(0).getTime(), new Date("2020-01-01") > new Date(5));
-      if (!(new Date(0) instanceof Date)) throw new Error("no Date");
-      queueMicrotask(() => {});
-      createHash("sha256").update(process.platform).digest("hex");
-      new Date(2020, 1), Date.UTC(2020), Date.parse("2020");
-      new Intl.DateTimeFormat().format(0);
-      new File([], "a", { lastModified: 0 });
-      runInThisContext("1 + 1");
-      resolve("/a", "b");
-      process.on("exit", () => {});
-      new Map([[typeof Deno.build.os, Math.floor(1.5)]]);
-      new AbortController().abort();
-      clearTimeout(undefined);`),
+  await t.step("MessageChannel has its own advice", async (t) => {
+    const message = await wording.rejects(
+      t,
+      runner.run(places["a handler"]("new MessageChannel()")),
+      { name: "UnusableProgram" },
+      [RUN_FOLDER],
+    );
+    assertMentions(message, "new MessageChannel()", "setImmediate()");
+  });
+
+  await t.step("deterministic APIs are allowed", async () => {
+    const verdict = await runner.run(
+      `import { createHash } from "node:crypto";
+      import { resolve } from "node:path";
+      import { runInThisContext } from "node:vm";
+      import process from "node:process";` + places["a handler"](`
+        console.log(new Date(0).getTime(), new Date("2020-01-01") > new Date(5));
+        if (!(new Date(0) instanceof Date)) throw new Error("no Date");
+        queueMicrotask(() => {});
+        createHash("sha256").update(process.platform).digest("hex");
+        new Date(2020, 1), Date.UTC(2020), Date.parse("2020");
+        new Intl.DateTimeFormat().format(0);
+        new File([], "a", { lastModified: 0 });
+        runInThisContext("1 + 1");
+        resolve("/a", "b");
+        process.on("exit", () => {});
+        new Map([[typeof Deno.build.os, Math.floor(1.5)]]);
+        new AbortController().abort();
+        clearTimeout(undefined);`),
+    );
+    assert.equal(verdict.valid, true, verdict.explanation.join());
+  });
+
+  await t.step(
+    "console output and warnings do not affect the verdict",
+    async () => {
+      const { valid, explanation } = await runner.run(
+        `import process from "node:process";` + places["a handler"](`
+        console.log(1); console.table([1]); console.dir(1); console.count();
+        console.clear(); console.group("g"); console.groupEnd();
+        process.emitWarning("careful");`),
+      );
+      assert.equal(valid, true, explanation.join());
+    },
   );
-  assert.equal(verdict.valid, true, verdict.explanation.join());
+
+  await t.step("APIs that are nondeterministic but harmless work", async () => {
+    const { valid, explanation } = await runner.run(
+      `import { readFileSync } from "node:fs";
+      import { Readable } from "node:stream";
+      import process from "node:process";` + places["a handler"](`
+        import("node:path");
+        WebAssembly.compile(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+        new Blob(["a"]).text();
+        new CompressionStream("gzip");
+        Readable.from(["a"]).on("data", () => {});
+        readFileSync(new URL(import.meta.url));
+        new FinalizationRegistry(() => {}), new WeakRef({});
+        new Error().stack;
+        process.version, Deno.build.os, navigator.userAgent;`),
+    );
+    assert.equal(valid, true, explanation.join());
+  });
+
+  await t.step(
+    "a caught guard error is reported only if the run fails",
+    async () => {
+      const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
+      for (const place of ["import", "a handler"]) {
+        const other = places[place](quiet).replace(
+          "export default () => {};",
+          places["a timer"](""),
+        );
+        const { valid, explanation } = await runner.run(other);
+        assert.equal(valid, true, explanation.join());
+      }
+      const { valid, explanation } = await runner.run(
+        places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
+      );
+      assert.equal(valid, false);
+      assertMentions(explanation.join("\n"), "Deno.cwd()");
+    },
+  );
+
+  await t.step(
+    "exits and garbage on stdout fail the run, as in a process",
+    async () => {
+      const inHandler = places["a handler"];
+      const cases: readonly (readonly [program: string, finding: RegExp])[] = [
+        [inHandler("Deno.exit(3);"), /status 3/],
+        [inHandler("Deno.exitCode = 7; Deno.exit();"), /status 7/],
+        [inHandler("Deno.exit(-1);"), /status 255/],
+        [inHandler('console.assert(false, "k is %d", 2);'), /k is 2/],
+        [
+          `import { exit } from "node:process"; exit(); ${inHandler("")}`,
+          /status 0/,
+        ],
+        [`throw new Error("early"); ${inHandler("")}`, /status 1.*early/s],
+        [inHandler('process.stdout.write("hello\\n");'), /not JSON.*hello/s],
+        [`console.log("hello"); ${inHandler("")}`, /not JSON.*hello/s],
+      ];
+      for (const [program, finding] of cases) {
+        const { valid, explanation } = await runner.run(program);
+        assert.equal(valid, false, program);
+        assert.match(explanation.join("\n"), finding);
+      }
+    },
+  );
+
+  await t.step(
+    "an unhandled asynchronous permission error ends the search",
+    async () => {
+      using outside = folderWith({ "data.txt": "" });
+      const path = JSON.stringify(`${outside.path}/data.txt`);
+      const program = `import { ReadStream } from "node:fs";` +
+        places["a handler"](`new ReadStream(${path}); throw new Error();`);
+      await assert.rejects(runner.run(program), {
+        name: "UnusableProgram",
+        message: new RegExp(`Requires read access to ${RegExp.escape(path)}`),
+      });
+    },
+  );
+
+  // This step is last, because it ends the worker.
+  await t.step(
+    "writing directly to stdout reports the alternative",
+    async () => {
+      const program = `import { writeSync } from "node:fs";` +
+        places["a handler"](`writeSync(1, "no verdict\\n");`);
+      await assert.rejects(runner.run(program), {
+        name: "UnusableProgram",
+        message: /no verdict.*node\.log\(\)/s,
+      });
+    },
+  );
 });
 
 Deno.test("machine guard: time zone and language are the same on every machine", async () => {
@@ -179,73 +297,6 @@ Deno.test("machine guard: time zone and language are the same on every machine",
     }
   }
 });
-
-Deno.test("machine guard: console output and warnings do not affect the verdict", async () => {
-  const { valid, explanation } = await runProgram(
-    `import process from "node:process";` + places["a handler"](`
-      console.log(1); console.table([1]); console.dir(1); console.count();
-      console.clear(); console.group("g"); console.groupEnd();
-      process.emitWarning("careful");`),
-  );
-  assert.equal(valid, true, explanation.join());
-});
-
-Deno.test("machine guard: writing directly to stdout reports the alternative", async () => {
-  const program = `import { writeSync } from "node:fs";` +
-    places["a handler"](`writeSync(1, "no verdict\\n");`);
-  await assert.rejects(runProgram(program), {
-    name: "UnusableProgram",
-    message: /no verdict.*node\.log\(\)/s,
-  });
-});
-
-Deno.test("machine guard: an unhandled asynchronous permission error ends the search", async () => {
-  const program = `import { ReadStream } from "node:fs";` +
-    places["a handler"](`new ReadStream("/etc/hostname"); throw new Error();`);
-  await assert.rejects(runProgram(program), {
-    name: "UnusableProgram",
-    message: /Requires read access to "\/etc\/hostname"/,
-  });
-});
-
-Deno.test("machine guard: APIs that are nondeterministic but harmless work", async () => {
-  const { valid, explanation } = await runProgram(
-    `import { readFileSync } from "node:fs";
-    import { Readable } from "node:stream";
-    import process from "node:process";` + places["a handler"](`
-      import("node:path");
-      WebAssembly.compile(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
-      new Blob(["a"]).text();
-      new CompressionStream("gzip");
-      Readable.from(["a"]).on("data", () => {});
-      readFileSync(new URL(import.meta.url));
-      new FinalizationRegistry(() => {}), new WeakRef({});
-      new Error().stack;
-      process.version, Deno.build.os, navigator.userAgent;`),
-  );
-  assert.equal(valid, true, explanation.join());
-});
-
-Deno.test(
-  "machine guard: a caught guard error is reported only if the run fails",
-  needs("TRIES=all"),
-  async () => {
-    const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
-    for (const place of ["import", "a handler"]) {
-      const other = places[place](quiet).replace(
-        "export default () => {};",
-        places["a timer"](""),
-      );
-      const { valid, explanation } = await runProgram(other);
-      assert.equal(valid, true, explanation.join());
-    }
-    const { valid, explanation } = await runProgram(
-      places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
-    );
-    assert.equal(valid, false);
-    assertMentions(explanation.join("\n"), "Deno.cwd()");
-  },
-);
 
 Deno.test("machine guard: a search prints the error once and exits with 2", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
@@ -268,27 +319,5 @@ Deno.test("machine guard: a search prints the error once and exits with 2", asyn
     assert.equal(text.match(/node\.send\(\)/g)?.length, 1, text);
   } finally {
     await Deno.remove(file);
-  }
-});
-
-Deno.test("machine guard: exits and garbage on stdout fail the run, as in a process", async () => {
-  const inHandler = places["a handler"];
-  const cases: readonly (readonly [program: string, finding: RegExp])[] = [
-    [inHandler("Deno.exit(3);"), /status 3/],
-    [inHandler("Deno.exitCode = 7; Deno.exit();"), /status 7/],
-    [inHandler("Deno.exit(-1);"), /status 255/],
-    [inHandler('console.assert(false, "k is %d", 2);'), /k is 2/],
-    [
-      `import { exit } from "node:process"; exit(); ${inHandler("")}`,
-      /status 0/,
-    ],
-    [`throw new Error("early"); ${inHandler("")}`, /status 1.*early/s],
-    [inHandler('process.stdout.write("hello\\n");'), /not JSON.*hello/s],
-    [`console.log("hello"); ${inHandler("")}`, /not JSON.*hello/s],
-  ];
-  for (const [program, finding] of cases) {
-    const { valid, explanation } = await runProgram(program);
-    assert.equal(valid, false, program);
-    assert.match(explanation.join("\n"), finding);
   }
 });
