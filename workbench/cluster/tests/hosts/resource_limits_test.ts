@@ -36,26 +36,34 @@ Deno.test("log limit: it ends a program that logs in an endless loop", async () 
   assert.ok(logged < 270 * MIB, `${logged} characters`);
 });
 
-Deno.test("log limit: it grows with the length of a run", async () => {
-  const line = "x".repeat(2 * MIB);
-  const { valid, finding, logged } = await run((node) => {
-    echo(node);
-    node.every(1000, () => node.log(line));
-  }, "--node-count 3 --rate 1 --time-limit 100");
-  assert.equal(valid, true, finding);
-  assert.ok(logged > 500 * MIB, `${logged} characters`);
-});
+Deno.test(
+  "log limit: it grows with the length of a run",
+  needs("TRIES=all"),
+  async () => {
+    const line = "x".repeat(2 * MIB);
+    const { valid, finding, logged } = await run((node) => {
+      echo(node);
+      node.every(1000, () => node.log(line));
+    }, "--node-count 3 --rate 1 --time-limit 100");
+    assert.equal(valid, true, finding);
+    assert.ok(logged > 500 * MIB, `${logged} characters`);
+  },
+);
 
-Deno.test("log limit: it ends a module that logs without newlines", async () => {
-  const { valid, finding, logged } = await run(
-    "log",
-    "--node-count 3 --time-limit 1",
-  );
-  assert.equal(valid, false);
-  assertMentions(finding, "256 MiB");
-  assert.ok(logged > 250 * MIB && logged < 280 * MIB, `${logged} characters`);
-  assert.ok(finding.length < 10_000, `${finding.length} characters`);
-});
+Deno.test(
+  "log limit: it ends a module that logs without newlines",
+  needs("TRIES=all"),
+  async () => {
+    const { valid, finding, logged } = await run(
+      "log",
+      "--node-count 3 --time-limit 1",
+    );
+    assert.equal(valid, false);
+    assertMentions(finding, "256 MiB");
+    assert.ok(logged > 250 * MIB && logged < 280 * MIB, `${logged} characters`);
+    assert.ok(finding.length < 10_000, `${finding.length} characters`);
+  },
+);
 
 Deno.test("memory limit: it applies to all modules together, repeatably", async () => {
   const flags = "--node-count 3 --rate 20 --time-limit 2";

@@ -107,14 +107,14 @@ for (const signal of ["SIGKILL", "SIGINT"] as const) {
     assert.equal(success, false);
     assert.equal(pids.length, 2);
     await until("the traced processes have ended", () => !pids.some(isAlive));
-  });
+  }, needs(signal === "SIGINT" && "TRIES=all"));
 }
 
 testWithC("tracer: a run works under Docker's seccomp profile", async () => {
   const launcher = [compiled("container"), "docker"];
   const { code, text } = await simulate("exec-in-thread", launcher);
   assert.equal(code, 0, text);
-});
+}, needs("TRIES=all"));
 
 testWithC("tracer: a system that forbids ptrace exits with 2", async () => {
   const launcher = [compiled("container"), "no-ptrace"];
@@ -122,4 +122,4 @@ testWithC("tracer: a system that forbids ptrace exits with 2", async () => {
   assert.equal(code, 2, text);
   assertMentions(text, "does not allow ptrace", "node n0");
   assert.match(text, / test .*--bin /);
-});
+}, needs("TRIES=all"));

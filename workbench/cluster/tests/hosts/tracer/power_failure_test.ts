@@ -15,9 +15,9 @@ import { sized } from "@glomers/test-support";
 // cspell:ignore xyyyyyy
 
 /** The number of nodes, each of which draws its own outcome. */
-const NODES = 24;
+const NODES = sized({ quick: 8, full: 24 });
 /** The same number for the file systems that have more outcomes. */
-const MORE_NODES = 64;
+const MORE_NODES = sized({ quick: 20, full: 64 });
 /** The duration of an incarnation, in ms. */
 const UPTIME = 1000;
 /** A flag with which no sync completes before the node is killed. */

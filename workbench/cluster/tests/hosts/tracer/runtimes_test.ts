@@ -11,8 +11,6 @@ import {
 } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
-/** The runtimes that start quickly enough to be shrunk by default. */
-const QUICK_TO_START: readonly RuntimeName[] = ["Rust"];
 /** The number of seeds within which a planted bug must be found. */
 const SEARCHED_SEEDS = 10;
 const REPLAYED_SEEDS = 20;
@@ -84,13 +82,14 @@ async function loadCore(): Promise<AsyncDisposable> {
 for (const runtime of RUNTIMES) {
   const { name } = runtime;
   const slow = needs(...runtime.tools, "TRIES=all");
-  // Compiling these nodes with an empty cache takes many seconds.
-  const quick = ["Go", "Java"].includes(name) ? slow : needs(...runtime.tools);
+  // By default, a behavior is tested in one runtime that needs no compiler.
+  const quickIn = (chosen: RuntimeName) =>
+    name === chosen ? needs(...runtime.tools) : slow;
 
   // The nodes keep values in memory, so only their IDs tolerate kills.
   Deno.test(
     `${name}: broadcast tolerates partitions and pauses`,
-    quick,
+    quickIn("Node.js"),
     () =>
       assertValid(
         tracedRun(runtime, `${BROADCAST} --nemesis partition,pause --seed 0`),
@@ -99,7 +98,7 @@ for (const runtime of RUNTIMES) {
 
   Deno.test(
     `${name}: IDs stay unique under contention and kills`,
-    quick,
+    quickIn("Python"),
     () =>
       assertValid(
         tracedRun(
@@ -119,7 +118,7 @@ for (const runtime of RUNTIMES) {
 
   Deno.test(
     `${name}: a node that does not retry loses values in a partition`,
-    quick,
+    quickIn("Python"),
     async () => {
       const { verdict } = await findLostValue();
       assert.deepEqual(verdict.kinds, ["lost"]);
@@ -128,7 +127,7 @@ for (const runtime of RUNTIMES) {
 
   Deno.test(
     `${name}: a lost value shrinks to one operation and one fault`,
-    QUICK_TO_START.includes(name) ? quick : slow,
+    slow,
     async () => {
       const failure = await findLostValue();
       const smallest = await reduceFailure(failure, onlySeed(failure.run.seed));
@@ -141,7 +140,7 @@ for (const runtime of RUNTIMES) {
 
   Deno.test(
     `${name}: a race between handlers is found and replayed`,
-    quick,
+    quickIn("Node.js"),
     async () => {
       const failure = await findFailure(
         tracedRun(runtime, `${CONTENDED_IDS} -- race`),
