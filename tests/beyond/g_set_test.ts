@@ -12,7 +12,7 @@ import {
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { tries } from "@glomers/test-support";
+import { sized, tries } from "@glomers/test-support";
 import { kindsOf } from "@glomers/cluster";
 
 function run(seed: number, flags: string, program: Program = gSet) {
@@ -21,7 +21,8 @@ function run(seed: number, flags: string, program: Program = gSet) {
 }
 
 const network = "--p-loss 0.05 --p-duplicate 0.05 --latency 20 " +
-  "--latency-dist exponential --node-count 5 --rate 50 --time-limit 20";
+  "--latency-dist exponential --node-count 5 --time-limit 20 " +
+  `--rate ${sized({ quick: 15, full: 50 })}`;
 
 const faults = {
   "partition, pause": "--nemesis partition,pause",

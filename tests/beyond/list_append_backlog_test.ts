@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
 import { TestCluster } from "@glomers/cluster/testing";
+import { sized } from "@glomers/test-support";
 
 async function start(model: string, latency = 1): Promise<TestCluster> {
   const cluster = new TestCluster((node) => {
@@ -75,8 +76,9 @@ for (
   ]
 ) {
   Deno.test(`list_append: ${model}, a backlog of "${f}" takes linear time`, async () => {
-    const small = await countSteps(() => buildBacklog(model, f, 500));
-    const large = await countSteps(() => buildBacklog(model, f, 2000));
+    const size = sized({ quick: 200, full: 500 });
+    const small = await countSteps(() => buildBacklog(model, f, size));
+    const large = await countSteps(() => buildBacklog(model, f, 4 * size));
     assert.ok(large < 5 * small, `${small} steps, then ${large}`);
   });
 }

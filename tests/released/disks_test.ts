@@ -133,10 +133,11 @@ const disks = [
   { commit: "126f4e3e", lastWrite: 2 },
 ];
 
-for (const { commit, lastWrite } of disks) {
+for (const [i, { commit, lastWrite }] of disks.entries()) {
+  const isOldestOrNewest = i === 0 || i === disks.length - 1;
   Deno.test(
     `released: disks of ${commit} contain the last acknowledged write`,
-    needs("permissions"),
+    needs("permissions", !isOldestOrNewest && "TRIES=all"),
     async () => {
       const folder = await Deno.makeTempDir();
       try {

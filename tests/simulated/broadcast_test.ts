@@ -5,7 +5,7 @@ import { canonicalJson } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";
-import { trials, triedOf } from "@glomers/test-support";
+import { needs, sized, trials, triedOf } from "@glomers/test-support";
 
 /** Runs the workload on 25 nodes under virtual time. */
 function workload(seed: string, ...flags: string[]) {
@@ -28,6 +28,9 @@ function workload(seed: string, ...flags: string[]) {
   ]);
   return simulate(options, broadcast, { keepJournal: true });
 }
+
+/** Lowers the load of the quick tests that count no messages. */
+const LIGHTER = sized({ quick: ["--rate", "15"], full: [] });
 
 class Cluster extends TestCluster {
   broadcast(id: string, message: unknown): Answer {
@@ -242,7 +245,14 @@ Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", as
 
 Deno.test("broadcast: a deep tree has one active root and few duplicate values", async () => {
   // A fan-out of 3 makes this tree as deep as one with 1,600 nodes.
-  const { journal } = await workload("deep", "--", "--fan-out", "3");
+  const { journal } = await workload(
+    "deep",
+    "--time-limit",
+    sized({ quick: "4", full: "10" }),
+    "--",
+    "--fan-out",
+    "3",
+  );
   const sent = journal.events.filter(({ type }) => type === "send")
     .map(({ packet }) => packet.body);
   const roots = sent.filter(({ type }) => type === "batch")
@@ -259,6 +269,7 @@ Deno.test("broadcast: a deep tree has one active root and few duplicate values",
 Deno.test("broadcast: the lowest latency is one hop", async () => {
   const { valid, workload: check } = await workload(
     "direct",
+    ...LIGHTER,
     "--delivery",
     "independent",
     "--",
@@ -276,7 +287,7 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
     const { net } = await workload(
       "dial",
       "--time-limit",
-      "3",
+      sized({ quick: "2", full: "3" }),
       "--",
       "--max-wait",
       `${maxWait}`,
@@ -284,7 +295,7 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
     return net.servers.msgCount;
   };
   const [none, step, hold] = [0, 115, 700].map(messages);
-  for (const below of [1, 60, 114]) {
+  for (const below of triedOf([114, 60, 1])) {
     assert.equal(await messages(below), await none);
   }
   assert(Number(await messages(230)) < Number(await step));
@@ -429,10 +440,18 @@ Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", a
 });
 
 for (const [name, flags] of Object.entries(faults)) {
-  Deno.test(`broadcast: nothing is lost under ${name}`, async () => {
-    for (const seed of triedOf(["a", "b", "c"])) {
-      const { valid, explanation } = await workload(seed, ...flags);
-      assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
-    }
-  });
+  Deno.test(
+    `broadcast: nothing is lost under ${name}`,
+    needs(name !== "all of these" && "TRIES=all"),
+    async () => {
+      for (const seed of triedOf(["a", "b", "c"])) {
+        const { valid, explanation } = await workload(
+          seed,
+          ...LIGHTER,
+          ...flags,
+        );
+        assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+      }
+    },
+  );
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
-import { needs, tries } from "@glomers/test-support";
+import { needs, sized, tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
   const options = parseRun([
@@ -19,6 +19,7 @@ function run(seed: number, flags: string) {
   return simulate(options, kafka);
 }
 
+const RATE = sized({ quick: 40, full: 100 });
 const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +
   "--p-loss 0.05 --p-duplicate 0.05 --latency 20 --latency-dist exponential";
 
@@ -27,7 +28,7 @@ for (const nodes of [1, 2, 5]) {
     for (let seed = 0; seed < tries(10); seed++) {
       const result = await run(
         seed,
-        `--node-count ${nodes} --rate 100 --time-limit 15 ${FAULTS}`,
+        `--node-count ${nodes} --rate ${RATE} --time-limit 15 ${FAULTS}`,
       );
       const text = `seed ${seed}: ${result.explanation.join("\n")}`;
       assert.equal(result.valid, true, text);
@@ -38,7 +39,7 @@ for (const nodes of [1, 2, 5]) {
 Deno.test("kafka: offsets are small and dense", async () => {
   const { history } = await run(
     1,
-    "--node-count 2 --rate 200 --time-limit 10",
+    `--node-count 2 --rate 200 --time-limit ${sized({ quick: 2, full: 10 })}`,
   );
   const offsets = new Map<string, Set<number>>();
   for (const { type, f, value } of history) {
@@ -68,15 +69,19 @@ for (
     ["an owner that was paused", "--nemesis pause --seed k/397"],
   ]
 ) {
-  Deno.test(`kafka: ${description} does not lose every slot to a busy writer`, async () => {
-    const options = parseRun(
-      ("-w kafka --program - --node-count 3 --concurrency 8n --time-limit 20 " +
-        "--rate 200 --latency 20 --nemesis-interval 4 --key-count 1 " +
-        `--max-writes-per-key 10000 --recovers-within 5 ${flags}`).split(" "),
-    );
-    const { valid, explanation } = await simulate(options, kafka);
-    assert.equal(valid, true, explanation.join("\n"));
-  });
+  Deno.test(
+    `kafka: ${description} does not lose every slot to a busy writer`,
+    needs(flags.includes("partition") && "TRIES=all"),
+    async () => {
+      const options = parseRun(
+        ("-w kafka --program - --node-count 3 --concurrency 8n --time-limit 20 " +
+          "--rate 200 --latency 20 --nemesis-interval 4 --key-count 1 " +
+          `--max-writes-per-key 10000 --recovers-within 5 ${flags}`).split(" "),
+      );
+      const { valid, explanation } = await simulate(options, kafka);
+      assert.equal(valid, true, explanation.join("\n"));
+    },
+  );
 }
 
 Deno.test(

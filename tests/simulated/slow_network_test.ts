@@ -4,6 +4,7 @@ import kafka from "../../kafka.ts";
 import { type Node, type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
+import { tries } from "@glomers/test-support";
 
 const run = (program: Program, flags: string) =>
   simulate(
@@ -22,7 +23,7 @@ for (
   ] as const
 ) {
   Deno.test(`${program.name}: no reply is late on a slow network`, async () => {
-    for (let seed = 0; seed < 10; seed++) {
+    for (let seed = 0; seed < tries(10); seed++) {
       const { valid, hazards } = await run(
         program,
         `${flags} ${SLOW} --seed ${seed}`,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import txn from "../../txn.ts";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
-import { needs } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 
 const KEYS = 2000;
 /** A message of at least this many characters carries most of the keys. */
@@ -105,7 +105,7 @@ for (const fault of Object.keys(faults)) {
     `txn: after ${fault}, each peer sends at most one copy`,
     needs(fault !== "a restart" && "TRIES=all"),
     async () => {
-      for (const latency of [1, 100, 500]) {
+      for (const latency of triedOf([500, 100, 1])) {
         const { received, returned } = await countCopies(fault, { latency });
         assert.ok(received <= PEERS.length, `${received} at ${latency} ms`);
         // The first copy may be forwarded to the peer whose own is still to come.
@@ -114,12 +114,16 @@ for (const fault of Object.keys(faults)) {
     },
   );
 
-  Deno.test(`txn: after ${fault}, reordering causes few extra copies`, async () => {
-    const { received } = await countCopies(fault, {
-      latency: 500,
-      latencyDist: "exponential",
-      pDuplicate: 0.1,
-    });
-    assert.ok(received <= 2 * PEERS.length, `${received} copies`);
-  });
+  Deno.test(
+    `txn: after ${fault}, reordering causes few extra copies`,
+    needs(fault !== "a partition" && "TRIES=all"),
+    async () => {
+      const { received } = await countCopies(fault, {
+        latency: 500,
+        latencyDist: "exponential",
+        pDuplicate: 0.1,
+      });
+      assert.ok(received <= 2 * PEERS.length, `${received} copies`);
+    },
+  );
 }

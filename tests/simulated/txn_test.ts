@@ -9,7 +9,7 @@ import {
   TestCluster,
   type TestClusterOptions,
 } from "@glomers/cluster/testing";
-import { tries } from "@glomers/test-support";
+import { sized, tries } from "@glomers/test-support";
 import { operations, reads } from "../support/transactions.ts";
 
 class Database extends TestCluster {
@@ -107,7 +107,7 @@ for (
           "--concurrency",
           "2n",
           "--rate",
-          "300",
+          sized({ quick: "100", full: "300" }),
           "--time-limit",
           "5",
           "--nemesis",
@@ -142,14 +142,18 @@ for (
   ]
 ) {
   Deno.test(`txn: total availability and read committed, ${name}`, async () => {
+    const seconds = sized({ quick: 1.5, full: 6 });
     const result = await simulate(
       parseRun(
-        `-w txn-rw-register --program - --seed test ${flags} --concurrency 2n --rate 1000 --time-limit 6 --consistency-models read-committed --availability total --nemesis-interval 1.5`
+        `-w txn-rw-register --program - --seed test ${flags} --concurrency 2n --rate 1000 --time-limit ${seconds} --consistency-models read-committed --availability total --nemesis-interval ${
+          seconds / 4
+        }`
           .split(" "),
       ),
       txn,
     );
     assert.equal(result.valid, true, result.explanation.join("\n"));
+    assert.equal(result.faultCounts.length > 0, flags.includes("partition"));
     const { msgsPerOp = 0 } = result.net.servers;
     if (flags.includes("2")) assert.ok(msgsPerOp <= 0.3, `${msgsPerOp}`);
   });

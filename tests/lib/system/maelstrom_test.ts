@@ -14,7 +14,12 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { assertMentions, loadWording, needs } from "@glomers/test-support";
+import {
+  assertMentions,
+  loadWording,
+  needs,
+  tries,
+} from "@glomers/test-support";
 import { harness, INIT } from "../../support/harness.ts";
 
 // cspell:ignore ehco wiat żółw
@@ -276,7 +281,7 @@ Deno.test(
       // The simulator's node throws timeouts, which a program with its own copy
       // of the library must recognize.
       const { default: counter } = await import_("counter.ts");
-      for (let seed = 0; seed < 3; seed++) {
+      for (let seed = 0; seed < tries(3); seed++) {
         const { valid, explanation } = await simulate(
           parseTestOptions([
             "-w",

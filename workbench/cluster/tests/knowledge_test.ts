@@ -12,7 +12,7 @@ import { Knowledge } from "../workloads/parts/knowledge.ts";
 import { UsageError } from "@glomers/flags";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../run/run.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -252,7 +252,7 @@ function gossip(
 /** Simulates a few seeds with kills. */
 function verdicts(behavior: Behavior, ...flags: string[]) {
   return Promise.all(
-    Array.from({ length: 4 }, (_, i) =>
+    Array.from({ length: sized({ quick: 2, full: 4 }) }, (_, i) =>
       simulate(
         parseTestOptions([
           "-w",

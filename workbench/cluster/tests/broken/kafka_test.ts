@@ -14,7 +14,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording, needs } from "@glomers/test-support";
+import { loadWording, needs, sized } from "@glomers/test-support";
 import {
   brokenKafkaNodes,
   localCommits,
@@ -97,12 +97,20 @@ const correctNodes: Record<string, Program> = {
   })),
 };
 
+/** The factor that shortens the run of a correct node, and its faults. */
+const SCALE = sized({ quick: 0.25, full: 1 });
+
 for (const [name, program] of Object.entries(correctNodes)) {
   Deno.test(`kafka: ${name}, partitions: valid`, async () => {
-    const flags = "--nemesis partition --nemesis-interval 3";
-    const { valid, explanation, stats } = await run(program, flags);
+    const flags = `--time-limit ${8 * SCALE} --nemesis partition ` +
+      `--nemesis-interval ${3 * SCALE}`;
+    const { valid, explanation, stats, faultCounts } = await run(
+      program,
+      flags,
+    );
     assert.equal(valid, true, explanation.join("\n"));
-    assert.ok(Number(stats.details?.okCount) > 500);
+    assert.ok(Number(stats.details?.okCount) > 500 * SCALE);
+    assert.ok(faultCounts.length > 0);
   });
 }
 
@@ -123,17 +131,23 @@ for (
     brokenKafkaNodes,
   )
 ) {
-  Deno.test(`kafka: ${name}: ${anomaly}`, async () => {
-    const { valid, workload, explanation, history } = await run(
-      program,
-      `--time-limit 5 ${flags}`.trimEnd(),
-    );
-    assert.ok(`${workload.details?.errorTypes}`.split(",").includes(anomaly));
-    assert.equal(valid, isAllowed === true, explanation.join("\n"));
-    if (isAllowed) assert.ok(workload.notes?.length);
-    else assert.ok(findingTypes(workload).includes(anomaly));
-    assertVerified(workload, history);
-  });
+  // A bug that depends on faults takes longer to appear.
+  const seconds = flags === "" ? sized({ quick: 2, full: 5 }) : 5;
+  Deno.test(
+    `kafka: ${name}: ${anomaly}`,
+    needs(flags === longLogFlags && "TRIES=all"),
+    async () => {
+      const { valid, workload, explanation, history } = await run(
+        program,
+        `--time-limit ${seconds} ${flags}`.trimEnd(),
+      );
+      assert.ok(`${workload.details?.errorTypes}`.split(",").includes(anomaly));
+      assert.equal(valid, isAllowed === true, explanation.join("\n"));
+      if (isAllowed) assert.ok(workload.notes?.length);
+      else assert.ok(findingTypes(workload).includes(anomaly));
+      assertVerified(workload, history);
+    },
+  );
 }
 
 // ------------------------------------------------------------- beginners' bugs

@@ -8,7 +8,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs, sized } from "@glomers/test-support";
 import {
   brokenNodesOf,
   oneRegister,
@@ -42,29 +42,38 @@ function run(program: Program, workload: Workload, flags: string) {
   );
 }
 
+const DEFAULT_FLAGS = `--time-limit ${
+  sized({ quick: 1, full: 3 })
+} --key-count 4`;
+
 for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
   for (
     const { node, anomaly, breaks, keeps, flags } of brokenNodesOf(workload)
   ) {
-    Deno.test(`${workload}: a node with ${node.name} is caught: ${anomaly}`, async () => {
-      const result = await run(
-        node(),
-        workload,
-        `--rate 500 ${flags ?? "--time-limit 3 --key-count 4"}`,
-      );
-      assert.equal(result.valid, false);
-      const check = (model: string) =>
-        workloads[workload](result.history, { consistencyModels: [model] });
-      const broken = check(breaks);
-      assert.equal(broken.valid, false);
-      const found = [broken.details?.anomalyTypes].flat();
-      assert.ok(found.includes(anomaly), `${anomaly} is not in ${found}`);
-      assert.ok(broken.findings?.[0].steps.length);
-      assertVerified(broken, result.history);
-      if (keeps === undefined) return;
-      const weaker = check(keeps);
-      assert.equal(weaker.valid, true, weaker.explanation?.join("\n"));
-    });
+    const isSlow = workload === "txn-list-append" && node.name === "fractured";
+    Deno.test(
+      `${workload}: a node with ${node.name} is caught: ${anomaly}`,
+      needs(isSlow && "TRIES=all"),
+      async () => {
+        const result = await run(
+          node(),
+          workload,
+          `--rate 500 ${flags ?? DEFAULT_FLAGS}`,
+        );
+        assert.equal(result.valid, false);
+        const check = (model: string) =>
+          workloads[workload](result.history, { consistencyModels: [model] });
+        const broken = check(breaks);
+        assert.equal(broken.valid, false);
+        const found = [broken.details?.anomalyTypes].flat();
+        assert.ok(found.includes(anomaly), `${anomaly} is not in ${found}`);
+        assert.ok(broken.findings?.[0].steps.length);
+        assertVerified(broken, result.history);
+        if (keeps === undefined) return;
+        const weaker = check(keeps);
+        assert.equal(weaker.valid, true, weaker.explanation?.join("\n"));
+      },
+    );
   }
 
   Deno.test(`${workload}: a node that keeps its state in one lin-kv register is valid`, async () => {

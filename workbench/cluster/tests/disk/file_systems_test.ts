@@ -6,6 +6,7 @@ import { FILE_SYSTEMS, type FileSystem } from "../../disk/file_systems.ts";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";
 import { SimulatedFile } from "../../disk/simulated_file.ts";
 import { SimulatedFolders } from "../../disk/simulated_folders.ts";
+import { sized } from "@glomers/test-support";
 
 const options = {
   diskLatency: 0,
@@ -19,7 +20,7 @@ const format = { file: "log", owner: "n0", version: 1, record: string };
 for (const fileSystem of FILE_SYSTEMS) {
   Deno.test(`file systems: a log keeps its synced records on ${fileSystem}`, async () => {
     let hasSeenHole = false;
-    for (let seed = 0; seed < 300; seed++) {
+    for (let seed = 0; seed < sized({ quick: 60, full: 300 }); seed++) {
       const random = new Random(`${seed}`);
       const disk = new SimulatedDisk(random, { ...options, fileSystem });
       const files = disk.open(clock);
@@ -43,7 +44,7 @@ for (const fileSystem of FILE_SYSTEMS) {
 
 for (const fileSystem of FILE_SYSTEMS) {
   Deno.test(`file systems: a power failure while a log writes its sync mark is no damage on ${fileSystem}`, async () => {
-    for (let seed = 0; seed < 100; seed++) {
+    for (let seed = 0; seed < sized({ quick: 30, full: 100 }); seed++) {
       const random = new Random(`${seed}`);
       const disk = new SimulatedDisk(random, { ...options, fileSystem });
       const files = disk.open(clock);

@@ -9,7 +9,13 @@ import { simulate } from "../../run/run.ts";
 import { TestCluster } from "../../run/testing.ts";
 import { durableSet } from "@glomers/test-support/nodes";
 import { exitReasonOf } from "@glomers/checkers/run";
-import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
+import {
+  assertMentions,
+  loadWording,
+  NUMBERS,
+  sized,
+  tries,
+} from "@glomers/test-support";
 
 // cspell:ignore safelost
 
@@ -242,7 +248,7 @@ Deno.test("simulated disk: after a kill at any point, a log has its synced recor
         }
       },
     ),
-    { numRuns: 500 },
+    { numRuns: sized({ quick: 150, full: 500 }) },
   );
   assert.ok(Math.min(...Object.values(seen)) > 0, JSON.stringify(seen));
 });
@@ -274,7 +280,7 @@ const run = (more: string, seed: number) =>
 
 Deno.test("simulated disk: values that a node syncs before acknowledging survive its kills", async () => {
   for (const latency of [0, 1, 100]) {
-    for (let seed = 0; seed < 5; seed++) {
+    for (let seed = 0; seed < tries(5); seed++) {
       const { valid } = await run(`--disk-latency ${latency}`, seed);
       assert.equal(valid, true, `latency ${latency}, seed ${seed}`);
     }

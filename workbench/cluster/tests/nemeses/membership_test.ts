@@ -28,6 +28,7 @@ import {
   loadWording,
   needs,
   NUMBERS,
+  tries,
 } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -52,7 +53,7 @@ const requests = (history: History) =>
   );
 
 Deno.test("membership: a store that hands over its data stays valid while nodes leave and rejoin", async () => {
-  for (let seed = 0; seed < 5; seed++) {
+  for (let seed = 0; seed < tries(5); seed++) {
     const { valid, history, explanation, faultCounts } = await run(
       rightRegisters,
       `${REGISTERS} --seed ${seed}`,
@@ -112,7 +113,7 @@ Deno.test("membership: a store that loses a removed member's data is caught", as
 });
 
 Deno.test("membership: all nodes are members again before the final reads", async () => {
-  for (let seed = 0; seed < 5; seed++) {
+  for (let seed = 0; seed < tries(5); seed++) {
     const { valid, history, explanation, notes } = await run(
       members("g-set"),
       `${REGISTERS.replace("lin-kv", "g-set")} --seed ${seed}`,

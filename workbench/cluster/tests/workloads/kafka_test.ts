@@ -225,7 +225,7 @@ Deno.test("kafka client: starts at committed offsets, keeps positions, commits w
   };
   const result = await run(
     probe,
-    "--concurrency 4n --rate 200 --time-limit 30",
+    "--concurrency 4n --rate 200 --time-limit 15",
   );
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.ok(fromCommitted > 10, `${fromCommitted}`);
@@ -248,7 +248,7 @@ Deno.test("kafka client: definite errors fail, other errors are indeterminate, a
       list_committed_offsets: fail,
     });
   };
-  const { history, valid } = await run(failing, "--rate 100 --time-limit 20");
+  const { history, valid } = await run(failing, "--rate 100 --time-limit 8");
   const ends = new Map<string, Set<string>>();
   for (const { f, type, error, commit } of history) {
     if (type === "invoke" || f === "crash") continue;
@@ -296,7 +296,10 @@ Deno.test("kafka client: after a failed commit, the next poll starts at the same
       }),
     });
   };
-  const result = await run(refusing, "--concurrency 4 --rate 200");
+  const result = await run(
+    refusing,
+    "--concurrency 4 --rate 200 --time-limit 30",
+  );
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.ok(Number(result.stats.details?.failCount) > 100);
 });

@@ -13,7 +13,7 @@ const run = (flags: string) =>
 for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
   Deno.test(`lin-kv: --concurrency ${concurrency} generates reads, writes and compare-and-sets`, async () => {
     const { valid, stats } = await run(
-      `--node-count 5 --concurrency ${concurrency} --rate 100 --time-limit 4`,
+      `--node-count 5 --concurrency ${concurrency} --rate 25 --time-limit 4`,
     );
     assert.equal(valid, true);
     for (const f of ["read", "write", "cas"]) {

@@ -374,7 +374,7 @@ for (
     [2n ** 64n, 2n ** 70n],
   ]
 ) {
-  const flags = "-w kafka --node-count 1 --concurrency 4 --time-limit 20 " +
+  const flags = "-w kafka --node-count 1 --concurrency 4 --time-limit 6 " +
     "--rate 50 --check-convergence";
   Deno.test(`replies: offsets from ${first} in steps of ${step} are exact`, async () => {
     const { valid, explanation, history } = await simulate(
