@@ -6,6 +6,7 @@ import { check } from "../pipeline/check_history.ts";
 import { withTimeLimit } from "../pipeline/time_limit.ts";
 import { type CheckResult } from "../result.ts";
 import { isOutOfTime } from "../util/deadline.ts";
+import { needs } from "@glomers/test-support";
 
 /** Checks a counter per key. Each step of the model takes a virtual second. */
 function checkCounters(seconds: number, events: Event[]): CheckResult {
@@ -98,24 +99,28 @@ Deno.test("a common factor of the adds does not multiply the sums", () => {
   assert.equal(checkSums(2000, deltas, 123_450).valid, false);
 });
 
-Deno.test("the time limit ends a quadratic pass, and keeps what it has found", () => {
-  const checkLate = (model: string, events: Event[]): CheckResult =>
-    withTimeLimit(
-      { seconds: 1, elapsed: () => 1 },
-      () => check(history(...events), model),
-    );
-  const repeated = (make: (i: number) => Event[]): Event[] =>
-    Array.from({ length: 4000 }, (_, i) => make(i + 1)).flat();
-  const txn = (...step: unknown[]): Event[] => op(0, "txn", [step], [step]);
+Deno.test(
+  "the time limit ends a quadratic pass, and keeps what it has found",
+  needs("TRIES=all"),
+  () => {
+    const checkLate = (model: string, events: Event[]): CheckResult =>
+      withTimeLimit(
+        { seconds: 1, elapsed: () => 1 },
+        () => check(history(...events), model),
+      );
+    const repeated = (make: (i: number) => Event[]): Event[] =>
+      Array.from({ length: 4000 }, (_, i) => make(i + 1)).flat();
+    const txn = (...step: unknown[]): Event[] => op(0, "txn", [step], [step]);
 
-  const adds = repeated((
-    i,
-  ) => [...op(0, "add", i, i), ...op(0, "read", null, [])]);
-  assert.equal(checkLate("set-full", adds).findings?.[0].type, "time-limit");
-  const writes = repeated((i) => [...txn("w", 0, i), ...txn("r", 0, null)]);
-  const { anomalies = [] } = checkLate("rw-register", [
-    ...writes,
-    ...txn("r", 0, -1),
-  ]);
-  assert.deepEqual(anomalies.map(({ type }) => type), ["garbage-read"]);
-});
+    const adds = repeated((
+      i,
+    ) => [...op(0, "add", i, i), ...op(0, "read", null, [])]);
+    assert.equal(checkLate("set-full", adds).findings?.[0].type, "time-limit");
+    const writes = repeated((i) => [...txn("w", 0, i), ...txn("r", 0, null)]);
+    const { anomalies = [] } = checkLate("rw-register", [
+      ...writes,
+      ...txn("r", 0, -1),
+    ]);
+    assert.deepEqual(anomalies.map(({ type }) => type), ["garbage-read"]);
+  },
+);

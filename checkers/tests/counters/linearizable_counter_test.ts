@@ -5,7 +5,7 @@ import { anomalyTypes } from "../../result.ts";
 import { type History } from "../../history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
-import { loadWording, trials, tries } from "@glomers/test-support";
+import { loadWording, sized, trials } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -198,9 +198,12 @@ Deno.test("counter: reads within bounds are invalid exactly if no order exists",
       assert.equal(valid, isCounter(history));
       verdicts.set(valid, (verdicts.get(valid) ?? 0) + 1);
     }),
-    trials(3000),
+    { numRuns: sized({ quick: 300, full: 3000 }) },
   );
-  assert((verdicts.get(false) ?? 0) > tries(30), "the histories are all alike");
+  assert(
+    (verdicts.get(false) ?? 0) > sized({ quick: 3, full: 30 }),
+    "the histories are all alike",
+  );
 });
 
 for (const unit of [1, -2]) {

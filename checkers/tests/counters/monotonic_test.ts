@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { checkMonotonic } from "../../counters/monotonic.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -59,7 +59,7 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
         reads.length === 0 ? "unknown" : hasValidOrder(reads),
       );
     }),
-    { seed: 7, numRuns: 2000 },
+    { seed: 7, numRuns: tries(2000) },
   );
   assert.deepEqual(seen, new Set([true, false, "unknown"]));
 });

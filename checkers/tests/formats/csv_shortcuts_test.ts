@@ -8,8 +8,9 @@ import { csv } from "../../formats/csv/csv.ts";
 import { CellReader } from "../../formats/csv/cell_reader.ts";
 import { parsePython } from "../../formats/csv/python.ts";
 import { HistoryError } from "../../formats/format.ts";
+import { trials } from "@glomers/test-support";
 
-const RUNS = { numRuns: 2000 };
+const RUNS = trials(2000);
 const NAMES = ["key", "value", "time", "f", "__proto__", "extra"];
 
 function textOf(parts: readonly string[], maxLength: number) {
@@ -122,7 +123,7 @@ Deno.test("csv: the shortcuts for cells change no value, error or note", () => {
       }
       assert.deepEqual(fast.notes, general.notes);
     }),
-    { numRuns: 400 },
+    trials(400),
   );
 });
 

@@ -9,7 +9,7 @@ import {
   refusalAt,
   summarizeEvents,
 } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -144,7 +144,7 @@ Deno.test("csv: any JSON value in a cell is read unchanged", async () => {
         );
       },
     ),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: tries(200) },
   );
 });
 

@@ -4,7 +4,7 @@ import { formats } from "../../formats/read.ts";
 import { pairs } from "../../history.ts";
 import { readErrorOf, readText } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, trials } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -51,7 +51,7 @@ Deno.test("histories: a damaged file yields a well-formed history or a HistoryEr
         pairs(history); // Throws if a completion has no invocation.
       },
     ),
-    { numRuns: 1000 },
+    trials(1000),
   );
   assert.ok(accepted > 0, "every damaged file was rejected");
 });

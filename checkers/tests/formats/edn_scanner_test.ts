@@ -4,6 +4,7 @@ import { EdnReader } from "../../formats/edn.ts";
 import { EdnScanner } from "../../formats/edn_scanner.ts";
 import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
+import { tries } from "@glomers/test-support";
 
 const ORDINARY = [
   "{:index 12, :time 4889788400, :type :ok, :process 0, :f :cas, :value [5 [1 -1]]}",
@@ -51,9 +52,9 @@ Deno.test("the EDN scanner reads ordinary events, but no part of one", () => {
 
 Deno.test("the EDN scanner agrees with the general reader on damaged events", () => {
   const random = new Random("edn scanner");
-  const tries = 20_000;
+  const count = tries(20_000);
   let accepted = 0;
-  for (let i = 0; i < tries; i++) {
+  for (let i = 0; i < count; i++) {
     let text = random.pick(ORDINARY);
     for (let edits = 1 + random.integer(3); edits > 0; edits--) {
       const at = random.integer(text.length);
@@ -62,5 +63,5 @@ Deno.test("the EDN scanner agrees with the general reader on damaged events", ()
     }
     if (isScanned(text)) accepted++;
   }
-  assert.ok(accepted > tries / 10 && accepted < tries, `${accepted}`);
+  assert.ok(accepted > count / 10 && accepted < count, `${accepted}`);
 });

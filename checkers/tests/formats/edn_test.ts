@@ -5,7 +5,7 @@ import { EdnError, parseEdn } from "../../formats/edn.ts";
 import { type Op } from "../../history.ts";
 import { stringifyJson } from "@glomers/common";
 import { readText, refusalAt } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -170,7 +170,7 @@ Deno.test("histories: JSON and EDN round-trip, both as lines and as a single lis
         }
       },
     ),
-    { numRuns: 30 },
+    { numRuns: sized({ quick: 10, full: 30 }) },
   );
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { LONG_RECORD } from "../../formats/format.ts";
 import { readRecords } from "../../formats/read.ts";
-import { needs } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 
 const EDN = "\n{:type :invoke, :process 0, :f :write, :value [";
 const JSONL = '\n{"type":"invoke","process":0,"f":"write","value":[';
@@ -66,7 +66,7 @@ Deno.test("endless: a long record that does end is read in full", async () => {
     `${CSV}"[${items.replaceAll('"', '""')}"\n`,
     `${TEXT}${items}\n`,
   ];
-  for (const file of files) {
+  for (const file of triedOf(files)) {
     const { records } = await readRecords(new Blob([file]).stream());
     assert.deepEqual(records.map((record) => record.value), [value]);
   }

@@ -9,7 +9,7 @@ import {
   readText,
   refusalAt,
 } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -109,9 +109,10 @@ Deno.test("jsonl: a run's stored history is read back unchanged", async () => {
     "-w pn-counter --program counter.ts",
     "-w lin-kv --program beyond/lin_kv.ts --nemesis partition",
   ];
+  const seconds = sized({ quick: 2, full: 5 });
   for (const run of runs) {
     const options = parseSimulateOptions(
-      `${run} --node-count 3 --rate 20 --time-limit 5 --nemesis-interval 1`
+      `${run} --node-count 3 --rate 20 --time-limit ${seconds} --nemesis-interval 1`
         .split(" "),
     );
     const { default: program } = await import(`file://${options.program}`);

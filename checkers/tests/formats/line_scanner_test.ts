@@ -3,6 +3,7 @@ import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
 import { LineScanner } from "../../formats/json/line_scanner.ts";
 import { parseShallow, stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
+import { tries } from "@glomers/test-support";
 
 const ORDINARY = [
   '{"index":12,"time":4889788400,"type":"ok","process":0,"f":"cas","value":[5,[1,-1]]}',
@@ -46,7 +47,7 @@ Deno.test("line scanner: a changed line is declined or read as the general parse
   const scanner = new LineScanner();
   const random = new Random("lines");
   const outcomes = new Set<boolean>();
-  for (let i = 0; i < 20_000; i++) {
+  for (let i = 0; i < tries(20_000); i++) {
     const original = random.pick(ORDINARY);
     const at = random.integer(original.length);
     const line = original.slice(0, at) + random.pick(["", ...FRAGMENTS]) +

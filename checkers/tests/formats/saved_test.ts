@@ -12,7 +12,7 @@ import {
   refusalAt,
 } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -187,7 +187,7 @@ Deno.test("json: trailing commas are accepted with arbitrary values", async () =
       assert.deepEqual((await readText(loose)).history, history);
       assert.deepEqual((await readText(`[${lines},]`)).history, history);
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: tries(200) },
   );
 });
 

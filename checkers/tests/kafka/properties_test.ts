@@ -8,7 +8,7 @@ import {
   history,
   op,
 } from "@glomers/test-support/histories";
-import { trials, tries } from "@glomers/test-support";
+import { sized, trials, tries } from "@glomers/test-support";
 
 type Pair = [offset: number, message: unknown];
 type Messages = Record<string, Pair[]>;
@@ -161,13 +161,16 @@ const check = (events: readonly Event[]) =>
   });
 
 Deno.test("kafka: every history of a correct log is valid", () => {
-  fc.assert(fc.property(steps, (steps) => {
-    const { valid, explanation, details: { errorTypes } = {} } = check(
-      runLog(steps).events,
-    );
-    assert.equal(valid, true, explanation?.join("\n"));
-    assert.deepEqual(errorTypes, []);
-  }));
+  fc.assert(
+    fc.property(steps, (steps) => {
+      const { valid, explanation, details: { errorTypes } = {} } = check(
+        runLog(steps).events,
+      );
+      assert.equal(valid, true, explanation?.join("\n"));
+      assert.deepEqual(errorTypes, []);
+    }),
+    { numRuns: sized({ quick: 25, full: 100 }) },
+  );
 });
 
 // ------------------------------------------------------------ injected

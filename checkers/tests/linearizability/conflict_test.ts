@@ -18,9 +18,9 @@ import {
   randomOperations,
 } from "../oracles/conflicts.ts";
 import { verifyFindings } from "@glomers/test-support/evidence";
-import { tries } from "@glomers/test-support";
+import { sized } from "@glomers/test-support";
 
-const SEEDS = tries(2000);
+const SEEDS = sized({ quick: 200, full: 2000 });
 
 /**
  * An invalid history, its finding, and the operations that the finding names.

@@ -5,6 +5,7 @@ import { check, type CheckResult } from "../../mod.ts";
 import { anomalyTypes } from "../../result.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
+import { sized } from "@glomers/test-support";
 
 /** The operations of a model on one key. */
 interface Client {
@@ -98,7 +99,7 @@ for (const [model, { read, write }] of Object.entries(registers)) {
 
   Deno.test(`initial values: appending operations never makes an invalid ${model} valid`, () => {
     const random = new Random(`appending ${model}`);
-    for (let i = 0; i < 60; i++) {
+    for (let i = 0; i < sized({ quick: 10, full: 60 }); i++) {
       const events: Event[][] = [];
       let before: CheckResult["valid"] = true;
       for (let length = 0; length < 6; length++) {

@@ -22,6 +22,7 @@ import {
   verdictOn,
   WORKLOADS,
 } from "@glomers/test-support/histories";
+import { sized } from "@glomers/test-support";
 
 // cspell:ignore frob zork
 
@@ -164,7 +165,11 @@ for (const model of Object.keys(WORKLOADS)) {
           assert.equal(valid, !plan.hasViolation, report);
         },
       ),
-      runs(`strict ${model}`, 50),
+      // Fewer cases could all be refused.
+      {
+        ...runs(`strict ${model}`, 50),
+        numRuns: sized({ quick: 5, full: 50 }),
+      },
     );
     assert.ok(accepted > 0, "every style was refused");
   });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { jsonLines, verdictOn } from "@glomers/test-support/histories";
+import { sized } from "@glomers/test-support";
 
 const OPTIONS = { map: ["transaction=txn", "update.0=fail"] };
 
@@ -52,43 +53,46 @@ const plans = fc.array(
 
 Deno.test("a history has the same verdict in every SQL dialect", async () => {
   const verdicts = new Set<unknown>();
-  await fc.assert(fc.asyncProperty(plans, dialects, async (plan, dialect) => {
-    const committed: number[] = [];
-    const events: object[] = [];
-    const rows: string[] = [];
-    for (const [i, { client, commits, lag }] of plan.entries()) {
-      const id = i + 1;
-      const seen = committed.at(-1 - lag) ?? null;
-      if (commits) committed.push(id);
-      const value = [["r", "x", seen], ["w", "x", id]];
-      events.push({
-        client,
-        f: "txn",
-        value,
-        start: 2 * id,
-        end: 2 * id + 1,
-        status: commits ? "ok" : "fail",
-      });
-      const early = [dialect.begin, `SELECT,x,${seen ?? "NULL"},00000`];
-      const late = [
-        `UPDATE,x,${id},00000,1`,
-        ...dialect.noise,
-        commits ? dialect.commit : dialect.abort,
-      ];
-      rows.push(
-        ...early.map((row) => `${client},${dialect.earlyId ?? id},${row}`),
-        ...late.map((row) => `${client},${id},${row}`),
+  await fc.assert(
+    fc.asyncProperty(plans, dialects, async (plan, dialect) => {
+      const committed: number[] = [];
+      const events: object[] = [];
+      const rows: string[] = [];
+      for (const [i, { client, commits, lag }] of plan.entries()) {
+        const id = i + 1;
+        const seen = committed.at(-1 - lag) ?? null;
+        if (commits) committed.push(id);
+        const value = [["r", "x", seen], ["w", "x", id]];
+        events.push({
+          client,
+          f: "txn",
+          value,
+          start: 2 * id,
+          end: 2 * id + 1,
+          status: commits ? "ok" : "fail",
+        });
+        const early = [dialect.begin, `SELECT,x,${seen ?? "NULL"},00000`];
+        const late = [
+          `UPDATE,x,${id},00000,1`,
+          ...dialect.noise,
+          commits ? dialect.commit : dialect.abort,
+        ];
+        rows.push(
+          ...early.map((row) => `${client},${dialect.earlyId ?? id},${row}`),
+          ...late.map((row) => `${client},${id},${row}`),
+        );
+      }
+      const original = await verdictOn(jsonLines(events), "rw-register");
+      const { valid, report } = await verdictOn(
+        logOf(rows),
+        "rw-register",
+        OPTIONS,
       );
-    }
-    const original = await verdictOn(jsonLines(events), "rw-register");
-    const { valid, report } = await verdictOn(
-      logOf(rows),
-      "rw-register",
-      OPTIONS,
-    );
-    assert.equal(valid, original.valid, report);
-    verdicts.add(valid);
-  }));
+      assert.equal(valid, original.valid, report);
+      verdicts.add(valid);
+    }),
+    { numRuns: sized({ quick: 15, full: 100 }) },
+  );
   assert.ok(verdicts.has(true) && verdicts.has(false));
 });
 

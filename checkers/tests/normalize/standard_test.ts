@@ -15,9 +15,9 @@ import { latenciesOf } from "../../run/latencies.ts";
 import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { damage, registerRecords } from "../oracles/register_files.ts";
-import { tries } from "@glomers/test-support";
+import { sized } from "@glomers/test-support";
 
-const SEEDS = tries(1500);
+const SEEDS = sized({ quick: 30, full: 1500 });
 
 /**
  * Checks a file in both ways, and asserts that the results are the same.

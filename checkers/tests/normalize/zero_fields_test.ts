@@ -15,7 +15,7 @@ import {
   runs,
   WORKLOADS,
 } from "@glomers/test-support/histories";
-import { needs, triedOf } from "@glomers/test-support";
+import { needs, sized, triedOf } from "@glomers/test-support";
 
 const NAMES = [
   ...ROLES,
@@ -42,7 +42,7 @@ function isValid(records: readonly Fields[], model: string): boolean {
 }
 
 const MODELS = Object.keys(WORKLOADS);
-const CASES = 60;
+const CASES = sized({ quick: 20, full: 60 });
 
 for (const model of MODELS) {
   Deno.test(
@@ -75,7 +75,7 @@ for (const model of MODELS) {
             }
           },
         ),
-        // `TRIES=all` already tries ten times as many models.
+        // `TRIES=all` already tries many more models.
         { ...runs(`zero ${model}`, CASES), numRuns: CASES },
       ),
   );

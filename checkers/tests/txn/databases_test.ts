@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { checkListAppend } from "../../txn/list/list_append.ts";
 import { checkRwRegister } from "../../txn/register/rw_register.ts";
 import { type Isolation, runDatabase } from "../oracles/txn_database.ts";
-import { tries } from "@glomers/test-support";
+import { sized, tries } from "@glomers/test-support";
 
 const checkers = { w: checkRwRegister, append: checkListAppend } as const;
 
@@ -49,7 +49,7 @@ for (const { isolation, write, keeps, breaks } of databases) {
         isolation,
         write,
         seed: `${seed}`,
-        count: 3000,
+        count: sized({ quick: 500, full: 3000 }),
         processes: 10,
         keyCount: 4,
         failing: 0.05,

@@ -70,7 +70,7 @@ function isAllowedWithDeletes(
 for (const model of oracleModels) {
   Deno.test(`deletes: ${model} agrees with the oracle`, () => {
     const verdicts = new Set<unknown>();
-    for (let i = 0; i < sized({ quick: 60, full: 300 }); i++) {
+    for (let i = 0; i < sized({ quick: 20, full: 300 }); i++) {
       const seed = `deletes/${model}/${i}`;
       const original = randomTransactions(seed, "w");
       if (original.flatMap(stepsOf).length > 24) continue;

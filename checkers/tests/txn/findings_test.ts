@@ -9,7 +9,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -71,7 +71,7 @@ Deno.test("txn findings: a stale read is reported before a longer cycle", async 
   await wording.assert(t, describeFindings(result, history));
 });
 
-const RANDOM_HISTORIES = 150;
+const RANDOM_HISTORIES = sized({ quick: 15, full: 150 });
 
 for (
   const [write, check] of [["w", checkRwRegister], [

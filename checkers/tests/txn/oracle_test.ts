@@ -8,7 +8,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { triedOf } from "@glomers/test-support";
+import { sized, triedOf } from "@glomers/test-support";
 
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);
 const writes = ["append", "w"] as const;
@@ -54,7 +54,7 @@ for (const write of writes) {
   });
 
   Deno.test(`oracle: Cerone's definition of snapshot isolation agrees with the operational definition (${write})`, () => {
-    for (const seed of triedOf(seeds)) {
+    for (const seed of seeds.slice(0, sized({ quick: 10, full: Infinity }))) {
       const history = randomTransactions(seed, write);
       for (
         const [model, order] of [

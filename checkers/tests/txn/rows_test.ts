@@ -17,7 +17,7 @@ import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
 import { withDeadline } from "../../util/deadline.ts";
 import { chunksOf } from "@glomers/test-support/histories";
-import { sized } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 /** Checks a log of statements, and verifies the findings. */
 async function checkLog(
@@ -38,7 +38,7 @@ async function checkLog(
 
 Deno.test("rows: the verdicts agree with the oracle, and the findings with the log", async () => {
   const counts = { true: 0, false: 0, unknown: 0 };
-  const goal = sized({ quick: 400, full: 10_000 });
+  const goal = sized({ quick: 60, full: 10_000 });
   for (let i = 0; counts.true + counts.false < goal; i++) {
     const { log, model, startsEmpty, isValid } = tableCase(`rows/${i}`);
     const text = tableLog(log);
@@ -67,7 +67,7 @@ for (const level of TABLE_LEVELS) {
     const log = runTable({
       seed: level,
       level,
-      transactions: 1000,
+      transactions: sized({ quick: 200, full: 1000 }),
       keys: 10,
       sessions: 6,
       timeouts: 0.03,
@@ -77,16 +77,20 @@ for (const level of TABLE_LEVELS) {
 }
 
 // PostgreSQL recorded this log at REPEATABLE READ. Z3 agrees with the refutation.
-Deno.test("rows: a log that needs a long proof is refuted", async () => {
-  const log = Deno.readTextFileSync(
-    new URL("postgres_log.csv", import.meta.url),
-  );
-  assert.equal((await checkLog(log, "snapshot-isolation")).valid, true);
-  assert.equal((await checkLog(log, "serializable")).valid, false);
-});
+Deno.test(
+  "rows: a log that needs a long proof is refuted",
+  needs("TRIES=all"),
+  async () => {
+    const log = Deno.readTextFileSync(
+      new URL("postgres_log.csv", import.meta.url),
+    );
+    assert.equal((await checkLog(log, "snapshot-isolation")).valid, true);
+    assert.equal((await checkLog(log, "serializable")).valid, false);
+  },
+);
 
 Deno.test("rows: an order is found that is far from that of the commits", async () => {
-  for (let i = 0; i < sized({ quick: 4, full: 40 }); i++) {
+  for (let i = 0; i < sized({ quick: 2, full: 40 }); i++) {
     const level = i % 2 === 0 ? "serializable" : "snapshot-isolation";
     const log = runTable({
       seed: `far/${i}`,

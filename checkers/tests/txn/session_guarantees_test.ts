@@ -4,7 +4,7 @@ import { type History, pairs } from "../../history.ts";
 import { checkRwRegister } from "../oracles/txn_checkers.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { randomTransactions } from "../oracles/txn_histories.ts";
-import { loadWording, trials, tries } from "@glomers/test-support";
+import { loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -196,8 +196,11 @@ for (const model of ["read-your-writes", "monotonic-reads"]) {
         if (!expected) impossible++;
         assert.equal(valid, expected);
       }),
-      trials(1500),
+      { numRuns: sized({ quick: 150, full: 1500 }) },
     );
-    assert.ok(impossible > tries(30), `only ${impossible} were impossible`);
+    assert.ok(
+      impossible > sized({ quick: 3, full: 30 }),
+      `only ${impossible} were impossible`,
+    );
   });
 }
