@@ -4,6 +4,7 @@ import { tellingLines } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { assertMentions, needs } from "@glomers/test-support";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
 import { SeedPool } from "../pool/seed_pool.ts";
@@ -131,13 +132,13 @@ Deno.test("explanation: the path has every call behind a wrong answer", async ()
     });`,
   });
   const file = `${folder.path}/counter.js`;
-  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+  const seeds = new InProcessSeeds();
   const flags =
     "-w g-counter --node-count 1 --rate 20 --time-limit 1 --latency 5 --seed 1";
   const run = parseRun(["--program", file, ...flags.split(" ")]);
   const { explanation } = await explainFailure(
-    { run, verdict: await pool.run({ run }) },
-    new ShrinkBudget(pool, Infinity),
+    { run, verdict: await seeds.run({ run }) },
+    new ShrinkBudget(seeds, Infinity),
   );
   assert.ok(explanation);
   const keys = shownEntries(explanation).filter(({ at }) => at > 2000)

@@ -44,7 +44,7 @@ function orderly(node: Node): void {
   });
   node.serve("echo", {
     echo({ echo }) {
-      node.send(node.peers[0], tick({ number: ++sent }));
+      for (const peer of node.peers) node.send(peer, tick({ number: ++sent }));
       return { type: "echo_ok", echo };
     },
   });
@@ -99,7 +99,10 @@ Deno.test("shrinking: a stale read of seq-kv becomes a step", async () => {
 /** Gives wrong answers long after one of many similar messages has arrived. */
 function slowlyPoisoned(node: Node): void {
   let [sent, isPoisoned, isBroken] = [0, false, false];
-  node.every(10, () => node.send(node.peers[0], tick({ number: ++sent })));
+  node.every(10, () => {
+    if (sent >= 70) return;
+    for (const peer of node.peers) node.send(peer, tick({ number: ++sent }));
+  });
   node.on(tick, ({ number }) => {
     isPoisoned ||= number === 3;
     isBroken ||= isPoisoned && number >= 60;
@@ -110,7 +113,10 @@ function slowlyPoisoned(node: Node): void {
 }
 
 Deno.test("explanation: the timeline has a message whose loss prevents the failure", async () => {
-  const { faults, timeline } = await isolated(slowlyPoisoned, "-w echo");
+  const { faults, timeline } = await isolated(
+    slowlyPoisoned,
+    "-w echo --time-limit 1",
+  );
   assert.deepEqual(faults, []);
   assert.match(textOf(timeline), /tick #\d+ \{number: 3\}/);
   assert.doesNotMatch(textOf(timeline), /\{number: 4\}/);

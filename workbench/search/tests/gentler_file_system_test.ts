@@ -7,7 +7,7 @@ import { formatExplanation } from "../explanation/explanation_text.ts";
 import { reduceFailure } from "../reduce_failure.ts";
 
 const RECORD = new Uint8Array(600).fill(1);
-const FLAGS = "-w echo --program - --node-count 1 --rate 10 --time-limit 60 " +
+const FLAGS = "-w echo --program - --node-count 1 --rate 10 --time-limit 10 " +
   "--disk --file-system posix --nemesis kill --nemesis-interval 0.5 --seed 1";
 
 /** Explains the failure of a node that makes an assumption about its file. */

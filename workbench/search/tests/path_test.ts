@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { parseRun } from "@glomers/cluster/options";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
 import { formatExplanation } from "../explanation/explanation_text.ts";
 import { boilerplateOf, formatFields } from "../explanation/message_fields.ts";
-import { SeedPool } from "../pool/seed_pool.ts";
 import { ShrinkBudget } from "../shrink/budget.ts";
+import { needs } from "@glomers/test-support";
 
 /** Runs a failing program, and returns a function that formats its path. */
 async function pathOf(
@@ -14,15 +15,15 @@ async function pathOf(
 ): Promise<(width: number) => string> {
   using folder = folderWith({ "node.js": source });
   const file = `${folder.path}/node.js`;
-  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+  const seeds = new InProcessSeeds();
   const run = parseRun([
     "--program",
     file,
     ...`${flags} --latency 5 --seed 1`.split(" "),
   ]);
   const { explanation } = await explainFailure(
-    { run, verdict: await pool.run({ run }) },
-    new ShrinkBudget(pool, Infinity),
+    { run, verdict: await seeds.run({ run }) },
+    new ShrinkBudget(seeds, Infinity),
   );
   assert.ok(explanation);
   return (width) =>
@@ -118,9 +119,12 @@ Deno.test("path: a long message first loses the fields that never vary", () => {
   assert.match(format(100), /address.*protocolVersion/);
 });
 
-Deno.test("path: routine removals of a value do not crowd out the message that erased it", async () => {
-  const format = await pathOf(
-    `import { message } from "glomers";
+Deno.test(
+  "path: routine removals of a value do not crowd out the message that erased it",
+  needs("TRIES=all"),
+  async () => {
+    const format = await pathOf(
+      `import { message } from "glomers";
     export default (node) => {
       let values = [];
       const queues = Object.fromEntries([..."abcdefghijkl"].map((name) => [name, []]));
@@ -140,7 +144,8 @@ Deno.test("path: routine removals of a value do not crowd out the message that e
       node.on(message("topology", {}), () => ({ type: "topology_ok" }));
       node.on(message("read", {}), () => ({ type: "read_ok", messages: values }));
     };`,
-    "-w broadcast --node-count 2 --rate 20 --time-limit 1",
-  );
-  assert.match(format(200), /erase #.*\n.*values\[0\] removed \(was 0\)/);
-});
+      "-w broadcast --node-count 2 --rate 20 --time-limit 1",
+    );
+    assert.match(format(200), /erase #.*\n.*values\[0\] removed \(was 0\)/);
+  },
+);

@@ -17,6 +17,7 @@ import {
 } from "../../values/spread.ts";
 import { forgetful } from "@glomers/test-support/nodes";
 import { simulated } from "@glomers/test-support/runs";
+import { sized } from "@glomers/test-support";
 
 const load = "-w broadcast --node-count 3 --rate 20 --time-limit 6 --seed 1";
 
@@ -75,9 +76,10 @@ Deno.test("values: in a correct run, the messages show when each node received e
 });
 
 Deno.test("values: rounding times in a packed report does not change the spread", async () => {
+  const rate = sized({ quick: 25, full: 100 });
   const { run } = await simulated(
     broadcast,
-    `${load} --node-count 9 --rate 100 --latency 100`,
+    `${load} --node-count 9 --rate ${rate} --latency 100`,
   );
   const packed = spreadOfValues(await unpack(await pack(run))).values;
   spreadOfValues(run).values.forEach(({ had, onlyRead }, i) => {

@@ -7,6 +7,9 @@ import { checkStage } from "../../exercises/check_stage.ts";
 import { reduceFailure } from "../../reduce_failure.ts";
 import { wrongAnswers } from "./answers/answers.ts";
 import { stageNamed } from "./runner.ts";
+import { sized } from "@glomers/test-support";
+
+const SHRINK_RUNS = sized({ quick: 15, full: 60 });
 
 const EXPECTED: Readonly<Record<string, RegExp>> = {
   "append without cas": /write #\d+ replaced \[\d+\].* written after n0's read/,
@@ -31,7 +34,7 @@ for (const [name, expected] of Object.entries(EXPECTED)) {
       runner,
       level: "strict",
       stopAtFirstFailure: true,
-      reduce: (found) => reduceFailure(found, runner, { runs: 60 }),
+      reduce: (found) => reduceFailure(found, runner, { runs: SHRINK_RUNS }),
     });
     assert.ok(explanation && smallest);
     assert.match(damageOf(explanation)?.text ?? "no mark", expected);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { linKv, type Stage } from "@glomers/exercises";
 import { firstFailure, programAt } from "./runner.ts";
+import { sized } from "@glomers/test-support";
 
 const [singleNode, replicated] = linKv.stages;
 
@@ -9,8 +10,9 @@ const [singleNode, replicated] = linKv.stages;
 async function anomaliesOf(
   stage: Stage,
   program: string,
+  seeds: number = stage.seeds,
 ): Promise<readonly string[] | undefined> {
-  return (await firstFailure(stage, await programAt(program), stage.seeds))
+  return (await firstFailure(stage, await programAt(program), seeds))
     ?.kinds;
 }
 
@@ -20,7 +22,8 @@ Deno.test("lin-kv exercise: the starter fails the first stage", async () => {
 
 Deno.test("lin-kv exercise: a fixed leader passes only the first stage", async () => {
   const program = "lessons/raft/1_fixed_leader.ts";
-  assert.equal(await anomaliesOf(singleNode, program), undefined);
+  const seeds = sized({ quick: 5, full: singleNode.seeds });
+  assert.equal(await anomaliesOf(singleNode, program, seeds), undefined);
   assert.deepEqual(await anomaliesOf(replicated, program), ["unavailable"]);
 });
 

@@ -11,10 +11,10 @@ import { reduceFailure, sizeOfFailure } from "../../reduce_failure.ts";
 import { runOne } from "../../seeds.ts";
 import { wrongAnswers } from "./answers/answers.ts";
 import { cachingRunnerOf, programAt, runnerOf } from "./runner.ts";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 /** A smaller budget than a stage's, because there are so many answers. */
-const RUNS = 200;
+const RUNS = sized({ quick: 40, full: 200 });
 
 // As in `simulate`, a wrong answer's unhandled rejection ends only its handler.
 addEventListener("unhandledrejection", (event) => event.preventDefault());

@@ -1,6 +1,6 @@
 /**
  * Tests that each stage accepts correct programs and rejects wrong ones.
- * Correct programs run all seeds only with `TRIES=all`.
+ * All answers and all seeds are tried only with `TRIES=all`.
  */
 import assert from "node:assert/strict";
 import { allStages, type Figures, type Stage } from "@glomers/exercises";
@@ -8,8 +8,12 @@ import { type Program } from "@glomers/maelstrom";
 import { checkStage } from "../../exercises/check_stage.ts";
 import { EXTREMES } from "../../exercises/stage_jobs.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
-import { needs, sized, tries } from "@glomers/test-support";
-import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
+import { needs, sized, triedOf, tries } from "@glomers/test-support";
+import {
+  correctAnswers,
+  type WrongAnswer,
+  wrongAnswers,
+} from "./answers/answers.ts";
 import {
   cachingRunnerOf,
   firstFailure,
@@ -70,22 +74,34 @@ for (const { exercise, stage } of allStages) {
 const stagesOf = (ids: readonly string[]): Stage[] =>
   ids.slice(0, sized({ quick: 1, full: Infinity })).map(stageNamed);
 
-for (const { stages, name, program } of correctAnswers) {
+/** Returns an answer's position among those with the same first stage. */
+const rankOf = (answer: WrongAnswer): number =>
+  wrongAnswers.filter(({ stages }) => stages[0] === answer.stages[0]).indexOf(
+    answer,
+  );
+
+/** The number of wrong answers to each stage that the quick tests try. */
+const QUICK_WRONG_ANSWERS = 4;
+
+for (const answer of correctAnswers) {
+  const { stages, name, program } = answer;
+  const isSampled = triedOf(correctAnswers).includes(answer);
   for (const stage of stagesOf(stages)) {
     Deno.test(
       `stage ${stage.id}: "${name}" passes`,
       // A pass takes all of a stage's runs, which are long in 3c.
-      needs((isLong(stage) || stage.id === "3c") && "TRIES=all"),
+      needs((!isSampled || isLong(stage) || stage.id === "3c") && "TRIES=all"),
       async () => assertPassed(await check(stage, program)),
     );
   }
 }
 
 for (const answer of wrongAnswers) {
+  const isSampled = rankOf(answer) < QUICK_WRONG_ANSWERS;
   for (const stage of stagesOf(answer.stages)) {
     Deno.test(
       `stage ${stage.id}: "${answer.name}" fails`,
-      needs(isLong(stage) && "TRIES=all"),
+      needs((!isSampled || isLong(stage)) && "TRIES=all"),
       async () => {
         if ("anomaly" in answer) {
           const failure = await firstFailure(

@@ -8,10 +8,10 @@ import { type Simulation } from "@glomers/cluster/simulation";
 import { kindsOf } from "@glomers/cluster";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import { programAt, stageNamed } from "./runner.ts";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 /** The times that real processes may take to start, in ms. */
-const START_TIMES = [0, 300, 2000];
+const START_TIMES = sized({ quick: [300], full: [0, 300, 2000] });
 
 /** Runs a stage's worst case once for each of the start times. */
 async function* worstCases(

@@ -10,7 +10,7 @@ import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob, measuringJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);
@@ -91,7 +91,11 @@ Deno.test("fuzz claims: random faults never exceed their limits", () => {
 });
 
 Deno.test("fuzz claims: chosen drops stay within the loss rate, and delays are bounded", async () => {
-  const runs = await runsOf(counter, "-w g-counter --p-loss 0.02", 40);
+  const runs = await runsOf(
+    counter,
+    "-w g-counter --p-loss 0.02",
+    sized({ quick: 10, full: 40 }),
+  );
   for (const { adversary, net } of runs) {
     assert.ok(
       (adversary?.counts.drop ?? 0) <= Math.ceil(0.02 * net.servers.msgCount),
@@ -103,22 +107,26 @@ Deno.test("fuzz claims: chosen drops stay within the loss rate, and delays are b
   assert.ok(runs.some(({ adversary }) => adversary?.counts.drop));
 });
 
-Deno.test("fuzz claims: a majority of the nodes is never asked to leave", async () => {
-  const sizes = new Set<number>();
-  for (
-    const { adversary } of await runsOf(
-      linKv,
-      "--node-count 5 --latency 5 --nemesis membership",
-      7,
-    )
-  ) {
-    const removed = adversary?.steps.flatMap((step) =>
-      step.do === "remove-member" ? [step.node] : []
-    );
-    sizes.add(new Set(removed).size);
-  }
-  assert.equal(Math.max(...sizes), 2);
-});
+Deno.test(
+  "fuzz claims: a majority of the nodes is never asked to leave",
+  needs("TRIES=all"),
+  async () => {
+    const sizes = new Set<number>();
+    for (
+      const { adversary } of await runsOf(
+        linKv,
+        "--node-count 5 --latency 5 --nemesis membership",
+        7,
+      )
+    ) {
+      const removed = adversary?.steps.flatMap((step) =>
+        step.do === "remove-member" ? [step.node] : []
+      );
+      sizes.add(new Set(removed).size);
+    }
+    assert.equal(Math.max(...sizes), 2);
+  },
+);
 
 Deno.test("fuzz claims: a deadline is checked only in runs without slow or lasting faults", () => {
   const jobs = jobsOf(
@@ -176,7 +184,9 @@ function chatty(node: Node): void {
 Deno.test("fuzz claims: every incarnation receives init first, whichever settings are drawn", async () => {
   let restarts = 0;
   const flags = "-w echo --nemesis kill,pause --p-duplicate 0.1";
-  for (const { run, faultPlan } of jobsOf(flags, 30)) {
+  for (
+    const { run, faultPlan } of jobsOf(flags, sized({ quick: 15, full: 30 }))
+  ) {
     const firstTypes: string[] = [];
     await simulate(run, (node) => {
       const receive = node.receive.bind(node);

@@ -19,7 +19,7 @@ import { inOrder } from "../../seeds.ts";
 import { type SeedJob, verdictOf } from "../../verdict.ts";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import fc from "@glomers/test-support/fast-check";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 interface Explored {
   readonly search: ExhaustiveSearch;
@@ -167,13 +167,14 @@ for (const [name, program, flags, bounds] of tinyCases) {
   );
 }
 
+const BROADCAST = `-w broadcast --node-count ${sized({ quick: 2, full: 3 })}`;
+
 Deno.test("exhaustive: the failing schedule is the shortest, and simulate replays it", async () => {
-  const flags = "-w broadcast --node-count 3";
   const bounds = { requests: 2, drops: 1, kills: 1 };
-  const { search } = await explore(tellAll, flags, bounds);
+  const { search } = await explore(tellAll, BROADCAST, bounds);
   const { run, verdict } = search.failure ?? assert.fail();
   assert.equal(search.levels.length, 1);
-  const all = await explore(tellAll, flags, { ...bounds, requests: 1 }, {
+  const all = await explore(tellAll, BROADCAST, { ...bounds, requests: 1 }, {
     ignoresFailures: true,
     isReduced: false,
   });
@@ -188,7 +189,7 @@ Deno.test("exhaustive: the failing schedule is the shortest, and simulate replay
 });
 
 Deno.test("exhaustive: a fault beyond the bounds is not injected", async () => {
-  const { search } = await explore(tellAll, "-w broadcast --node-count 3", {
+  const { search } = await explore(tellAll, BROADCAST, {
     requests: 2,
   });
   assert.equal(search.failure, undefined);

@@ -5,6 +5,7 @@ import { simulate } from "@glomers/cluster/run";
 import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
+import { sized } from "@glomers/test-support";
 
 const note = message("note", {});
 const FLAGS =
@@ -14,14 +15,12 @@ const FLAGS =
 function jobsWith(
   focus: FaultPlan["focus"],
   claims: string,
-  count: number = 20,
+  count: number = sized({ quick: 8, full: 20 }),
 ): FuzzJob[] {
   const space = parseSearchSpace(`${FLAGS} ${claims}`.split(" "));
-  return Array.from(
-    { length: 1000 },
-    (_, i) => drawJob(space, `focus/${i}`, i + 1, [300]),
-  )
-    .filter(({ faultPlan }) => faultPlan.focus === focus).slice(0, count);
+  return Array(1000).keys()
+    .map((i) => drawJob(space, `focus/${i}`, i + 1, [300]))
+    .filter(({ faultPlan }) => faultPlan.focus === focus).take(count).toArray();
 }
 
 /** Checks that the adversary's steps reproduce every message of a run. */

@@ -11,7 +11,7 @@ import { drawJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { sequentialRunner } from "@glomers/test-support/runs";
-import { needs, tries } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace([
@@ -58,7 +58,7 @@ for (const [name, program, flags] of subjects) {
     needs(name === "Kafka" && "TRIES=all"),
     async () => {
       let steps = 0;
-      for (let number = 1; number <= tries(100); number++) {
+      for (let number = 1; number <= sized({ quick: 3, full: 100 }); number++) {
         const { run, faultPlan } = drawJob(
           spaceOf(flags),
           `replay/${number}`,
@@ -121,8 +121,13 @@ function racyIds(node: Node): void {
 const racyFlags =
   "-w unique-ids --disk --disk-latency 0.3 --nemesis kill --node-count 2";
 
+let raceSearch: Promise<FuzzResult[]> | undefined;
+
+/** Searches for the bug of `racyIds`, once for all tests. */
+const searchRace = () => raceSearch ??= search(racyIds, racyFlags, 100);
+
 Deno.test("fuzzer: phases that end at events hit a window of under 1 ms", async () => {
-  const results = await search(racyIds, racyFlags, 100);
+  const results = await searchRace();
   assert.deepEqual(results.at(-1)?.verdict.kinds, ["duplicated"]);
 });
 
@@ -168,7 +173,7 @@ Deno.test(
 
 /** Finds the bug of `racyIds` and shrinks it within a budget. */
 async function shrunkRace(runs: number) {
-  const { job, verdict } = (await search(racyIds, racyFlags, 100)).at(-1) ??
+  const { job, verdict } = (await searchRace()).at(-1) ??
     assert.fail();
   const space = spaceOf(racyFlags);
   const runner = sequentialRunner(racyIds);
@@ -212,7 +217,7 @@ Deno.test("fuzzer: a seed selects the same runs for any number of workers", asyn
     (await search(
       racyIds,
       "-w unique-ids --disk --nemesis pause",
-      60,
+      sized({ quick: 12, full: 60 }),
       size,
     )).map(({ job }) => job);
   assert.deepEqual(await jobsWith(1), await jobsWith(16));

@@ -55,7 +55,7 @@ Deno.test(
 Deno.test({
   name:
     "seeds: the stopwatch counts an abandoned run, and the pool stays usable",
-  ...needs("linux"),
+  ...needs("linux", "TRIES=all"),
 }, async () => {
   using folder = folderWith({
     "node.js": `export default (node) => node.serve("echo", {

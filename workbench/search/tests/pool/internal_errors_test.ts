@@ -6,6 +6,7 @@ import { SeedPool } from "../../pool/seed_pool.ts";
 import { SeedProcess } from "../../pool/seed_process.ts";
 import { Watchdog } from "@glomers/cluster/system";
 import { folderWith } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /**
  * Returns an echo node that breaks a built-in method for one of the
@@ -72,11 +73,15 @@ Deno.test("internal errors: a worker that cannot start gives no verdict", async 
   assert.match(answer.internalError, /planted/);
 });
 
-Deno.test("internal errors: a denied import is a limit of the simulation", async () => {
-  using other = folderWith({ "late.js": "export {};" });
-  await assert.rejects(
-    runInWorker(`const path = ${JSON.stringify(`${other.path}/late.js`)};
+Deno.test(
+  "internal errors: a denied import is a limit of the simulation",
+  needs("TRIES=all"),
+  async () => {
+    using other = folderWith({ "late.js": "export {};" });
+    await assert.rejects(
+      runInWorker(`const path = ${JSON.stringify(`${other.path}/late.js`)};
       export default (node) => node.serve("echo", { echo: () => import(path) });`),
-    /resource that the simulation does not provide/,
-  );
-});
+      /resource that the simulation does not provide/,
+    );
+  },
+);

@@ -142,15 +142,19 @@ for (
   );
 }
 
-Deno.test("library copy: a harmless edit changes no message, variable or line", async () => {
-  const imports = 'import type { Node } from "glomers";';
-  const edited = await runEcho(
-    imports,
-    copyWith({ "node/node.ts": "let unused = 0;" }),
-  );
-  assert.equal(edited.valid, true);
-  assert.deepEqual(edited, await runEcho(imports, copyWith({})));
-});
+Deno.test(
+  "library copy: a harmless edit changes no message, variable or line",
+  needs("TRIES=all"),
+  async () => {
+    const imports = 'import type { Node } from "glomers";';
+    const edited = await runEcho(
+      imports,
+      copyWith({ "node/node.ts": "let unused = 0;" }),
+    );
+    assert.equal(edited.valid, true);
+    assert.deepEqual(edited, await runEcho(imports, copyWith({})));
+  },
+);
 
 Deno.test("library copy: an exception in the copy is the node's failure", async () => {
   const { valid, text } = await runEcho(

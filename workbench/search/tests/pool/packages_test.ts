@@ -47,35 +47,43 @@ Deno.test("packages: they see each run's arguments and variables, and their file
   }
 });
 
-Deno.test("packages: they can require JSON, and compile WebAssembly in a handler", async () => {
-  using folder = projectWith(`
+Deno.test(
+  "packages: they can require JSON, and compile WebAssembly in a handler",
+  needs("TRIES=all"),
+  async () => {
+    using folder = projectWith(`
     const { name } = require("./package.json");
     exports.answer = async () => {
       const module = await WebAssembly.compile(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
       await WebAssembly.instantiate(module);
       return name === "@scope/inner" ? {} : { echo: name };
     };`);
-  const program = `${folder.path}/node.js`;
-  await using pool = poolFor(program);
-  const run = runWith(`${ECHO} --availability total`, program, "a");
-  const { valid, explanation } = await pool.run({ run });
-  assert.equal(valid, true, explanation.join());
-});
-
-Deno.test("packages: a refusal names the package and the call", async () => {
-  const calls = [[
-    'require("fs").readFileSync(__dirname + "/../../../secret")',
-    /readFileSync/,
-  ], ["process.pid", /process\.pid/]] as const;
-  for (const [call, name] of calls) {
-    using folder = projectWith(`exports.answer = () => void ${call};`);
     const program = `${folder.path}/node.js`;
     await using pool = poolFor(program);
-    await assert.rejects(pool.run({ run: runWith(ECHO, program, "a") }), {
-      message: new RegExp(`${name.source}.*in the package @scope/inner`),
-    });
-  }
-});
+    const run = runWith(`${ECHO} --availability total`, program, "a");
+    const { valid, explanation } = await pool.run({ run });
+    assert.equal(valid, true, explanation.join());
+  },
+);
+
+Deno.test(
+  "packages: a refusal names the package and the call",
+  needs("TRIES=all"),
+  async () => {
+    const calls = [[
+      'require("fs").readFileSync(__dirname + "/../../../secret")',
+      /readFileSync/,
+    ], ["process.pid", /process\.pid/]] as const;
+    for (const [call, name] of calls) {
+      using folder = projectWith(`exports.answer = () => void ${call};`);
+      const program = `${folder.path}/node.js`;
+      await using pool = poolFor(program);
+      await assert.rejects(pool.run({ run: runWith(ECHO, program, "a") }), {
+        message: new RegExp(`${name.source}.*in the package @scope/inner`),
+      });
+    }
+  },
+);
 
 Deno.test(
   "packages: state that changes a valid run is reported",
