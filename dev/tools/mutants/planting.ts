@@ -21,6 +21,7 @@ const SOURCES: readonly string[] = [
   "dev",
   "exercises",
   "lessons",
+  "tests/support",
 ];
 
 /**
@@ -85,7 +86,7 @@ async function copy(path: string, folder: string): Promise<void> {
   if (!info.isDirectory) {
     return Deno.copyFile(`${root}/${path}`, `${folder}/${path}`);
   }
-  await Deno.mkdir(`${folder}/${path}`);
+  await Deno.mkdir(`${folder}/${path}`, { recursive: true });
   for await (const { name } of Deno.readDir(`${root}/${path}`)) {
     await copy(`${path}/${name}`, folder);
   }
