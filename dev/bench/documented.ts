@@ -62,7 +62,7 @@ function rateRows(area: string): Selection[] {
 /** A way to run broadcast.ts: a pattern for the names of its rows, and a label. */
 type Setting = readonly [pattern: string, label: string];
 
-const DEFAULT: Setting = ["3d, default, \\d+ seeds", "3d, simulated"];
+const DEFAULT: Setting = ["3d, default, \\d+ seeds", "3d"];
 const REAL_PROCESSES: Setting = ["3d, default, real", "3d, real processes"];
 const LOWEST_LATENCY: Setting = ["3d, --max-wait 0", "3d with `--max-wait 0`"];
 const FEWEST_MESSAGES: Setting = ["3e, ", "3e with `--max-wait 1300`"];
@@ -95,10 +95,12 @@ function broadcastRows(
   ]);
 }
 
-const messagesOf = ({ author, msgsPerOp }: Published): Reference => ({
-  name: author,
-  value: msgsPerOp,
-});
+const messagesRow = (stage: string, other?: Published): Selection => [
+  "messages",
+  new RegExp(`^${stage}:`),
+  `${stage}: messages`,
+  other && { name: other.author, value: other.msgsPerOp },
+];
 
 /** The sections of results.md, in order. */
 export const documented: readonly Section[] = [
@@ -120,32 +122,20 @@ export const documented: readonly Section[] = [
   },
   {
     title: "Solutions and those of other authors",
-    method: "Our figures come from fly.io's commands in the simulator, with " +
-      "11 seeds for challenges 3 and 5, 21 for challenge 4 and one " +
-      "for 6c. [The other figures](#sources) come from Maelstrom, on " +
+    method:
+      "Our figures are medians of 11 seeds, from fly.io's commands in the " +
+      "simulator. [The other figures](#sources) come from Maelstrom, on " +
       "which [ours differ from these](../results.md#on-maelstrom).",
     selections: [
-      ...broadcastRows(DEFAULT, published.star),
+      messagesRow("1"),
+      messagesRow("2"),
+      messagesRow("3d", published.star),
+      ...broadcastRows(DEFAULT, published.star).slice(1),
       ...broadcastRows(LOWEST_LATENCY, published.direct),
       ...broadcastRows(FEWEST_MESSAGES, published.batches),
-      ["counter", /^4: messages/, "4: messages, worst seed"],
-      [
-        "kafka",
-        /^5c: messages/,
-        "5c: messages, worst seed",
-        messagesOf(published.log),
-      ],
-      [
-        "kafka",
-        /^5 nodes under partitions/,
-        "kafka, 5 nodes under partitions: messages, mean of the seeds",
-      ],
-      [
-        "txn",
-        /^6c, .*: messages/,
-        "6c: messages",
-        messagesOf(published.transactions),
-      ],
+      messagesRow("4"),
+      messagesRow("5c", published.log),
+      messagesRow("6c", published.transactions),
     ],
   },
   {

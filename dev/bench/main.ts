@@ -60,6 +60,7 @@ const areas: Record<
   string,
   () => Promise<{ rows(): AsyncIterable<Row> | Iterable<Row> }>
 > = {
+  messages: () => import("./messages.ts"),
   broadcast: () => import("./broadcast.ts"),
   broadcast_scale: async () => {
     const { scaleRows } = await import("./broadcast.ts");

@@ -20,11 +20,3 @@ export function measured(label: string): string {
   assert.equal(values.size, 1, `"${label}" must have exactly one value`);
   return [...values][0];
 }
-
-/** The label of each stage's message count. */
-export const MESSAGES: Readonly<Record<string, string>> = {
-  "3d": "3d, simulated: messages",
-  "4": "4: messages, worst seed",
-  "5c": "5c: messages, worst seed",
-  "6c": "6c: messages",
-};

@@ -1,0 +1,41 @@
+/**
+ * Measures the message counts in the README's table, all by one method.
+ *
+ * @module
+ */
+import { median } from "@glomers/checkers/history";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { challenges, runArguments } from "@glomers/cluster/workloads";
+import { noTarget, type Row } from "./row.ts";
+import { valid } from "./runs.ts";
+
+const STAGES = ["1", "2", "3d", "4", "5c", "6c"];
+const SEEDS = 11;
+
+export async function* rows(): AsyncGenerator<Row> {
+  for (const challenge of challenges.filter(({ id }) => STAGES.includes(id))) {
+    const { id, script } = challenge;
+    const { default: program } = await import(`../../${script}`);
+    const options = parseTestOptions([
+      ...runArguments(challenge, "full"),
+      "--bin",
+      script,
+    ]);
+    const counts: number[] = [];
+    for (let i = 0; i < SEEDS; i++) {
+      const result = await simulate(
+        { ...options, seed: `bench ${i}` },
+        program,
+      );
+      counts.push(valid(result).net.servers.msgsPerOp ?? NaN);
+    }
+    yield noTarget({
+      area: "messages",
+      figure: `${id}: messages`,
+      value: median(counts),
+      unit: "msgs/op",
+      peer: `median of ${SEEDS} seeds`,
+    });
+  }
+}
