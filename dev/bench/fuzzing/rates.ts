@@ -22,7 +22,9 @@ import {
   summarizeRates,
 } from "./rate_summary.ts";
 
-const BASELINE = "abb4aac6";
+const BASELINE = "126f4e3e";
+/** A release may lose at most a fifth of its speed; see dev/releasing.md. */
+const MIN_RATIO = 0.8;
 
 /** The CPU seconds after which a search gives up. */
 const LIMIT = 30;
@@ -115,7 +117,7 @@ function* rateRows(area: string, bugs: readonly BugSamples[]): Generator<Row> {
   const range = interval.map((bound) => bound.toFixed(2)).join(" to ");
   const caveat = `95% interval of the ratio: ${range}`;
   yield {
-    ...atLeast(1.5, {
+    ...atLeast(MIN_RATIO, {
       area,
       figure: "failures per CPU second",
       value: rates.ours / rates.theirs,
