@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Browser, chromium, type Page } from "playwright-core";
+import { type Browser, type Page } from "playwright-core";
 import { onPath } from "../system/on_path.ts";
 
 /** The path of Chromium, or undefined if it is not on PATH. */
@@ -26,8 +26,10 @@ export const FLAGS: readonly string[] = [
  *
  * @throws {Error} if it is missing or does not start
  */
-export function launch(): Promise<Browser> {
-  return chromium.launch({ executablePath: CHROMIUM, args: [...FLAGS] });
+export async function launch(): Promise<Browser> {
+  // Playwright loads slowly, and most importers of this module open no page.
+  const { chromium } = await import("playwright-core");
+  return await chromium.launch({ executablePath: CHROMIUM, args: [...FLAGS] });
 }
 
 /** An open page and the problems that it has caused. */

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Browser, chromium } from "playwright-core";
+import { type Browser } from "playwright-core";
 import { CHROMIUM, FLAGS, TIMEOUT } from "./chromium.ts";
 import { read, until } from "../system/processes.ts";
 
@@ -97,6 +97,7 @@ export async function startBrowser(): Promise<TestBrowser> {
     /^(\d+)\n(\S+)/.exec(read(`${folder}/DevToolsActivePort`));
   await until("the browser prints its address", () => address() !== null);
   const [, port, path] = address() ?? [];
+  const { chromium } = await import("playwright-core");
   const browser = await chromium.connectOverCDP(
     `ws://127.0.0.1:${port}${path}`,
     { timeout: TIMEOUT },

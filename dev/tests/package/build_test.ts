@@ -186,7 +186,7 @@ check("", counter);
 check(read, "rw-register", { consistencyModels: [1] });
 `,
     );
-    assertCompiles(`${app.folder}/main.ts`);
+    await assertCompiles(`${app.folder}/main.ts`);
   },
 );
 

@@ -4,10 +4,11 @@
  * @module
  */
 import assert from "node:assert/strict";
-import ts from "typescript";
 
 /** Asserts that a module and the declarations that it imports have no errors. */
-export function assertCompiles(file: string): void {
+export async function assertCompiles(file: string): Promise<void> {
+  // The compiler takes seconds to load, so ignored tests must not import it.
+  const { default: ts } = await import("typescript");
   for (const bundler of [false, true]) {
     const program = ts.createProgram([file], {
       lib: ["lib.es2022.d.ts", "lib.dom.d.ts", "lib.dom.asynciterable.d.ts"],

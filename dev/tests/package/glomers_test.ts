@@ -273,7 +273,7 @@ testPackage("the declarations compile without skipLibCheck", async () => {
     "main.mts",
     LIBRARIES.map((name, i) => `export * as m${i} from "${name}";\n`).join(""),
   );
-  assertCompiles(`${there.folder}/main.mts`);
+  await assertCompiles(`${there.folder}/main.mts`);
 });
 
 testPackage("publint accepts the archive", async () => {

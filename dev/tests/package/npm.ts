@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { buildCheckers } from "../../package/build_checkers.ts";
 
 /** A temporary project with the package installed. */
 export class Installed implements AsyncDisposable {
@@ -19,6 +18,8 @@ export class Installed implements AsyncDisposable {
   static async make(): Promise<Installed> {
     const folder = await Deno.makeTempDir();
     const own = `${folder}/package`;
+    // The build loads the compiler, which ignored tests do not need.
+    const { buildCheckers } = await import("../../package/build_checkers.ts");
     buildCheckers(own);
     const [packed] = JSON.parse(
       await run(own, "npm", "pack", "--json", "--pack-destination", folder),

@@ -9,8 +9,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "@glomers/lab/site";
+import { needs } from "@glomers/test-support";
 import { outputOf } from "./flags.ts";
-import { surfaceOf } from "./surface.ts";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 
@@ -56,10 +56,14 @@ const nameOf = (line: string): string =>
 const withoutParameterNames = (line: string): string =>
   line.replace(/(?<=\(|, |\.\.\.)(\w+|\{[^{}]*\})(?=\??: )/g, "_");
 
-const now = new Set([
-  ...surfaceOf(modules),
-  ...listedCommands(),
-]);
+async function readSurface(): Promise<string[]> {
+  // The compiler takes seconds to load, so ignored tests must not import it.
+  const { surfaceOf } = await import("./surface.ts");
+  return [...surfaceOf(modules), ...listedCommands()];
+}
+
+let cached: Promise<string[]> | undefined;
+const surface = (): Promise<string[]> => cached ??= readSurface();
 
 /** The old forms of signatures that now accept more. */
 const wider: ReadonlySet<string> = new Set([
@@ -96,20 +100,28 @@ const wider: ReadonlySet<string> = new Set([
   "own.ts: function quantiles(values: readonly number[]): Quantiles | undefined",
 ]);
 
-Deno.test("released: the API and commands keep their signatures", () => {
-  const signatures = new Set([...now].map(withoutParameterNames));
-  const gone = released.filter(({ commit, line }) =>
-    commit !== FIRST_RELEASE &&
-    !signatures.has(withoutParameterNames(line)) && !wider.has(line)
-  );
-  assert.deepEqual(gone, []);
-});
+Deno.test(
+  "released: the API and commands keep their signatures",
+  needs("TRIES=all"),
+  async () => {
+    const signatures = new Set((await surface()).map(withoutParameterNames));
+    const gone = released.filter(({ commit, line }) =>
+      commit !== FIRST_RELEASE &&
+      !signatures.has(withoutParameterNames(line)) && !wider.has(line)
+    );
+    assert.deepEqual(gone, []);
+  },
+);
 
-Deno.test("released: every name that was exported still exists", () => {
-  const names = new Set([...now].map(nameOf));
-  const gone = released.filter(({ line }) => !names.has(nameOf(line)));
-  assert.deepEqual(gone, []);
-});
+Deno.test(
+  "released: every name that was exported still exists",
+  needs("TRIES=all"),
+  async () => {
+    const names = new Set((await surface()).map(nameOf));
+    const gone = released.filter(({ line }) => !names.has(nameOf(line)));
+    assert.deepEqual(gone, []);
+  },
+);
 
 Deno.test("released: old lab URLs open the same screens, faults and code", async () => {
   const withCode = await planIn(

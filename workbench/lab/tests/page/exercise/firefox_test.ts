@@ -3,7 +3,6 @@
  * Firefox, so this test uses Puppeteer.
  */
 import assert from "node:assert/strict";
-import { launch } from "puppeteer-core";
 import { onPath } from "@glomers/test-support/system";
 import { Site } from "@glomers/test-support/browser";
 import { needs } from "@glomers/test-support";
@@ -15,6 +14,7 @@ Deno.test(
   "in Firefox, the starter fails and an answer passes",
   needs("TRIES=all", "firefox"),
   async () => {
+    const { launch } = await import("puppeteer-core");
     await using site = new Site();
     await using browser = await launch({
       browser: "firefox",
