@@ -1,7 +1,12 @@
 /** The table of commands, their help, and their usage errors. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { challengeCommand, stageCommand, userCommands } from "@glomers/cli";
+import {
+  challengeCommand,
+  maintainerCommands,
+  stageCommand,
+  userCommands,
+} from "@glomers/cli";
 import { parseChallengeOptions } from "@glomers/cli/commands";
 import {
   Arguments,
@@ -11,7 +16,7 @@ import {
   usage,
 } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
-import { normalized } from "@glomers/test-support/system";
+import { glomers, normalized } from "@glomers/test-support/system";
 import { assertSnapshot, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -73,7 +78,10 @@ Deno.test("commands: each has two examples, which it can parse", async () => {
     for (const example of examples) {
       if (name === "help") {
         // The dispatcher reads the topic, so the command never receives it.
-        assert.equal((await execute("glomers.ts", `help ${example}`)).code, 0);
+        assert.equal(
+          (await glomers("help", ...example.match(/\S+/g) ?? [])).code,
+          0,
+        );
         continue;
       }
       const args = example.split(" > ")[0].match(/\S+/g) ?? [];
@@ -106,10 +114,10 @@ Deno.test("commands: the full help lists every flag once, in a named group", () 
 });
 
 Deno.test("commands: -h and help COMMAND print the short help", async () => {
-  const short = await execute("glomers.ts", "simulate -h");
+  const short = await glomers("simulate", "-h");
   assertSnapshot(import.meta.url, "cli_commands/short_help", short.out);
   for (const args of ["help simulate", "simulate -h -- --help"]) {
-    assert.deepEqual(await execute("glomers.ts", args), short);
+    assert.deepEqual(await glomers(...args.split(" ")), short);
   }
 });
 
@@ -126,11 +134,11 @@ function assertOneScreen(text: string): void {
 }
 
 Deno.test("commands: help fits on one screen", async () => {
-  const help = await execute("glomers.ts", "help");
+  const help = await glomers("help");
   assert.equal(help.code, 0);
   assertOneScreen(help.out);
-  assert.deepEqual(await execute("glomers.ts", "--help"), help);
-  assert.deepEqual(await execute("glomers.ts", "workbench -h"), help);
+  assert.deepEqual(await glomers("--help"), help);
+  assert.deepEqual(await glomers("workbench", "-h"), help);
   assertSnapshot(import.meta.url, "cli_commands/help", help.out);
 });
 
@@ -147,13 +155,16 @@ Deno.test("commands: in a project, help lists the learner's commands on one scre
 });
 
 Deno.test("commands: help --all lists every command, and ends with the help of the challenges", async () => {
-  const all = await execute("glomers.ts", "help --all");
-  const challenge = await execute("glomers.ts", "3b --help");
+  const all = await glomers("help", "--all");
+  const challenge = await glomers("3b", "--help");
   assert.deepEqual([all.code, challenge.code], [0, 0]);
-  for (const { name } of userCommands) {
+  for (const { name } of [...userCommands, ...maintainerCommands]) {
     assert.match(all.out, new RegExp(`run\\.sh ${name} `));
   }
   assert.match(challenge.out, /--full\b/);
+  for (const id of ["1 ", "2 ", "3a", "3d 3e", "4 ", "5c", "6c", "7a", "7b"]) {
+    assert.match(all.out, new RegExp(`^  ${id}`, "m"));
+  }
   assert.ok(all.out.endsWith(challenge.out));
   assertSnapshot(import.meta.url, "cli_commands/help_all", all.out);
 });

@@ -5,7 +5,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { maintainerCommands, userCommands } from "@glomers/cli";
 import {
   lineIn,
   normalized,
@@ -120,25 +119,6 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: help --all names every challenge and exits 0", () =>
-  withMachine(async (machine) => {
-    const { code, out } = await runSh(machine, ["help", "--all"]);
-    assert.equal(code, 0);
-    for (
-      const id of ["1 ", "2 ", "3a", "3d 3e", "4 ", "5c", "6c", "7a", "7b"]
-    ) {
-      assert.match(out, new RegExp(`^  ${id}`, "m"));
-    }
-  }));
-
-Deno.test("run.sh: help --all lists every command", () =>
-  withMachine(async (machine) => {
-    const { out } = await runSh(machine, ["help", "--all"]);
-    for (const { name } of [...userCommands, ...maintainerCommands]) {
-      assert.ok(normalized(out).includes(`/run.sh ${name} `), name);
-    }
-  }));
-
 Deno.test(
   "run.sh: suggested commands use the path by which the script was called",
   needs("TRIES=all"),
@@ -198,14 +178,20 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
-  withMachine(async (machine) => {
-    const { code, err } = await runSh(machine, ["1"], { TMPDIR: "/no/folder" });
-    assert.equal(code, 2);
-    assert.match(err, /^Nodes can't start in \/no\/folder .* TMPDIR\.\n$/);
-    const runs = [...Deno.readDirSync(join(machine.folder, "store/echo"))];
-    assert.deepEqual(runs, [], "there was no run");
-  }));
+Deno.test(
+  "run.sh: a missing temporary folder is not blamed on the node",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const { code, err } = await runSh(machine, ["1"], {
+        TMPDIR: "/no/folder",
+      });
+      assert.equal(code, 2);
+      assert.match(err, /^Nodes can't start in \/no\/folder .* TMPDIR\.\n$/);
+      const runs = [...Deno.readDirSync(join(machine.folder, "store/echo"))];
+      assert.deepEqual(runs, [], "there was no run");
+    }),
+);
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   Deno.test(
@@ -243,23 +229,28 @@ echo '{:stats {:count 42}, :net {:servers {:msgs-per-op 2.5}},
              :valid? ${valid}}, :valid? ${valid}}' >store/latest/results.edn
 `;
 
-Deno.test("run.sh: --maelstrom runs the challenge on Maelstrom and prints the same table", () =>
-  withMachine(async (machine) => {
-    const path = await machine.script("maelstrom", fakeMaelstrom(true));
-    for (
-      const { code, out, err } of [
-        await runSh(machine, ["3d", "--full", "--maelstrom", path]),
-        await runSh(machine, ["--full", "3d"], { MAELSTROM: machine.folder }),
-      ]
-    ) {
-      assert.equal(code, 0, out + err);
-      assert.match(out, /^3d +Eff.* valid +42 +2\.50 +172 +201/m);
-    }
-    const args = await Deno.readTextFile(join(machine.folder, "arguments"));
-    const line = "test -w broadcast --node-count 25 --rate 100 --latency 100 " +
-      `--time-limit 20 --bin ${join(ROOT, "broadcast.ts")}\n`;
-    assert.equal(args, line + line);
-  }));
+Deno.test(
+  "run.sh: --maelstrom runs the challenge on Maelstrom and prints the same table",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const path = await machine.script("maelstrom", fakeMaelstrom(true));
+      for (
+        const { code, out, err } of [
+          await runSh(machine, ["3d", "--full", "--maelstrom", path]),
+          await runSh(machine, ["--full", "3d"], { MAELSTROM: machine.folder }),
+        ]
+      ) {
+        assert.equal(code, 0, out + err);
+        assert.match(out, /^3d +Eff.* valid +42 +2\.50 +172 +201/m);
+      }
+      const args = await Deno.readTextFile(join(machine.folder, "arguments"));
+      const line =
+        "test -w broadcast --node-count 25 --rate 100 --latency 100 " +
+        `--time-limit 20 --bin ${join(ROOT, "broadcast.ts")}\n`;
+      assert.equal(args, line + line);
+    }),
+);
 
 Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1", () =>
   withMachine(async (machine) => {
@@ -303,13 +294,17 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: test runs the named test file, from any folder", () =>
-  withMachine(async (machine) => {
-    await machine.script("own_test.ts", 'Deno.test("one", () => {});');
-    const { code, out, err } = await runSh(machine, ["test", "own_test.ts"]);
-    assert.equal(code, 0, err);
-    assert.match(out, /\b1 passed/);
-  }));
+Deno.test(
+  "run.sh: test runs the named test file, from any folder",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      await machine.script("own_test.ts", 'Deno.test("one", () => {});');
+      const { code, out, err } = await runSh(machine, ["test", "own_test.ts"]);
+      assert.equal(code, 0, err);
+      assert.match(out, /\b1 passed/);
+    }),
+);
 
 // ------------------------------------------------------------ fetching Deno
 

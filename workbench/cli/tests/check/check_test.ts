@@ -80,13 +80,12 @@ Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 
     Deno.readTextFileSync(`${desk.path}/${page}`),
     /^<!doctype html>/,
   );
-  const weaker = await desk.check(
+  const weaker = await desk.summary(
     "bad.jsonl",
     "--consistency-models",
     "serializable",
-    "--no-report",
   );
-  assert.equal(weaker.code, 0, weaker.out + weaker.err);
+  assert.equal(weaker.valid, true);
 });
 
 Deno.test("check: several files print a line each and a total, and the worst verdict sets the exit code", async () => {
@@ -113,7 +112,7 @@ Deno.test("check: unusable input prints an error without a stack trace and exits
     `{"process":0,"type":"ok","f":"${f}","value":1}`,
   ];
   desk.write("add.jsonl", ...invoke("add")).write("good.jsonl", ...register(1));
-  const { code, out, err } = await desk.check("add.jsonl");
+  const { code, out, err } = await desk.checkInProcess("add.jsonl");
   assert.equal(code, 2, out);
   assert.doesNotMatch(err + out, /\n {4}at /);
   const [add, good] = ["add", "good"].map((name) =>
@@ -166,6 +165,10 @@ Deno.test(
 
 Deno.test("check: a consistency model after --model is sent to its own flag", async () => {
   using desk = new CheckFolder();
-  const { err } = await desk.check("history.jsonl", "--model", "serializable");
+  const { err } = await desk.checkInProcess(
+    "history.jsonl",
+    "--model",
+    "serializable",
+  );
   assert.match(err, /--consistency-models serializable/);
 });

@@ -72,10 +72,13 @@ Deno.test("convert: a refusal leads to a starter, which becomes a converter", as
       { client: 0, op: { Get: null }, result: 2, start: 3, end: 4 },
     ]),
   );
-  const refusal = await folder.check("h.jsonl");
+  const refusal = await folder.checkInProcess("h.jsonl");
   assert.equal(refusal.code, 2);
   assertMentions(refusal.err, "--convert", "--print-converter");
-  const { out: starter } = await folder.check("h.jsonl", "--print-converter");
+  const { out: starter } = await folder.checkInProcess(
+    "h.jsonl",
+    "--print-converter",
+  );
   assertMentions(starter, "record.client", '"Put": 1');
   const converter = starter
     .replace("f: undefined", 'f: "Put" in record.op ? "write" : "read"')
@@ -86,7 +89,7 @@ Deno.test("convert: a refusal leads to a starter, which becomes a converter", as
     converter.replace("op.Put", "no.Put"),
   );
   const flags = ["h.jsonl", "--no-report", "--convert"];
-  assert.equal((await folder.check(...flags, "c.ts")).code, 1);
+  assert.equal((await folder.summary(...flags, "c.ts")).valid, false);
   const { code, err } = await folder.check(...flags, "bad.ts");
   assert.equal(code, 2);
   assert.match(err, /h\.jsonl: line 1: .*TypeError.*bad\.ts:\d+/);
@@ -102,10 +105,10 @@ Deno.test("convert: any text can be read as lines", async () => {
         return { process: +process, f, value: +value, start: +start, end: +end };
       };`,
     );
-  const { code, err } = await folder.check(
-    ..."log.txt --format lines --convert c.js --no-report".split(" "),
+  const { valid } = await folder.summary(
+    ..."log.txt --format lines --convert c.js".split(" "),
   );
-  assert.equal(code, 0, err);
+  assert.equal(valid, true);
 });
 
 /** Returns the events of one operation in a log that names no client. */
@@ -127,16 +130,14 @@ Deno.test("merge: the logs of several clients are one history in order of time",
     .write("first.jsonl", ...logOf("write", 1, 1))
     .write("second.jsonl", ...logOf("write", 2, 3))
     .write("untimed.jsonl", '{"type":"invoke","f":"read"}');
-  const merge = (...names: string[]) =>
-    folder.check(
-      "--merge",
-      "--no-report",
-      ...names.map((name) => `${name}.jsonl`),
-    );
-  const valid = await merge("reader", "first");
+  const merge = (
+    ...names: string[]
+  ) => ["--merge", "--no-report", ...names.map((name) => `${name}.jsonl`)];
+  const valid = await folder.check(...merge("reader", "first"));
   assert.equal(valid.code, 0, valid.err);
   assertMentions(valid.out, "common clock");
-  assert.equal((await merge("reader", "second", "first")).code, 1);
+  const stale = await folder.summary(...merge("reader", "second", "first"));
+  assert.equal(stale.valid, false);
   const apart = await folder.check(
     "--no-report",
     "--model=register",
@@ -144,7 +145,7 @@ Deno.test("merge: the logs of several clients are one history in order of time",
     "first.jsonl",
   );
   assertMentions(apart.out, "add --merge");
-  const refused = await merge("first", "untimed");
+  const refused = await folder.checkInProcess(...merge("first", "untimed"));
   assert.equal(refused.code, 2);
   assertMentions(refused.err, "line 1 of untimed.jsonl");
 });
@@ -158,8 +159,7 @@ Deno.test("check: the only model that fits is used", async () => {
       { client: 0, op: "get", key: "a", value: "xy", start: 5, end: 6 },
     ]),
   );
-  const { out, err } = await folder.check("h.jsonl", "--json", "--no-report");
-  assert.equal(JSON.parse(out).model, "kv", err);
+  assert.equal((await folder.summary("h.jsonl")).model, "kv");
 });
 
 Deno.test("convert: the converter for serde's enums from the docs works", async () => {
@@ -231,15 +231,14 @@ Deno.test("convert: the example model of etcd checks the reports of several clie
     .write("stale.json", etcdRecord(2, 40, range, reply("a", 2)));
   const flags = "--merge --convert c.ts --model ./m.ts --no-report writer.json";
   for (
-    const [readers, expected] of [["fresh.json", 0], ["stale.json", 0], [
-      "fresh.json stale.json",
-      1,
-    ]]
+    const [readers, expected] of [
+      ["fresh.json", true],
+      ["stale.json", true],
+      ["fresh.json stale.json", false],
+    ] as const
   ) {
-    const { code, out, err } = await folder.check(
-      ...`${flags} ${readers}`.split(" "),
-    );
-    assert.equal(code, expected, out + err);
+    const { valid } = await folder.summary(...`${flags} ${readers}`.split(" "));
+    assert.equal(valid, expected, readers);
   }
 });
 
@@ -292,6 +291,6 @@ Deno.test("merge: a shared process ID is reported with both files", async () => 
       { type: "ok", process: 7, f: "write", value: 1, time: time + 2 },
     ]);
   using folder = new CheckFolder().write("a", ...log(1)).write("b", ...log(2));
-  const { err } = await folder.check("--merge", "a", "b");
+  const { err } = await folder.checkInProcess("--merge", "a", "b");
   assertMentions(err, "process 7", "line 2 of a", "line 1 of b");
 });

@@ -1,17 +1,16 @@
 /** `check --model FILE`, with the model that docs/extending.md shows. */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import { stringifyJson } from "@glomers/common";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import {
   CheckFolder,
   codeOf,
+  glomers,
   outputOf,
   rejection,
 } from "@glomers/test-support/system";
 import { checkCommand } from "../../commands/check/check.ts";
 import { assertMentions } from "@glomers/test-support";
-import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const PAGE = "docs/extending.md";
 
@@ -31,8 +30,7 @@ Deno.test("check: the model from the docs detects a ticket that was issued twice
       ),
     );
   const args = ["--model", "./tickets.ts"];
-  const good = await desk.check("good.jsonl", ...args, "--no-report");
-  assert.equal(good.code, 0, good.out + good.err);
+  assert.equal((await desk.summary("good.jsonl", ...args)).valid, true);
   const twice = await desk.check("twice.jsonl", ...args);
   assert.equal(twice.code, 1, twice.err);
   const command = "check mine/tickets.jsonl --model mine/tickets.ts";
@@ -47,7 +45,7 @@ Deno.test("check: a history with operations that a custom model lacks is rejecte
     desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
       .write("other.jsonl", ...lines(...events));
     const args = ["other.jsonl", "--model", "./tickets.ts"];
-    const { code, out, err } = await desk.check(...args);
+    const { code, out, err } = await desk.checkInProcess(...args);
     assert.equal(code, 2, out);
     assertMentions(err, "other.jsonl", 3, "tickets", "return");
   }
@@ -84,18 +82,7 @@ Deno.test("check: an invalid model file and a model that throws are reported", a
 });
 
 Deno.test("check: the help lists the models and their flags", async () => {
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: [
-      "run",
-      ...LOCK_FLAGS,
-      "--allow-all",
-      "--quiet",
-      fileURLToPath(new URL("../../../../glomers.ts", import.meta.url)),
-      "check",
-      "--help",
-    ],
-  }).output();
-  const help = new TextDecoder().decode(stdout);
+  const { out: help } = await glomers("check", "--help");
   for (const name of ["cas-register", "bank", "list-append", "--group-size"]) {
     assert.ok(help.includes(name), name);
   }

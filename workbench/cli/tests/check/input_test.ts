@@ -17,14 +17,19 @@ Deno.test("input: adding the flag that each error asks for leads to a verdict", 
   using desk = deskWithExample();
   const flags: string[] = [];
   for (const entry of ["f=verb", "status.acked=ok"]) {
-    const { code, err } = await desk.check("kv.csv", "--model", "kv", ...flags);
+    const { code, err } = await desk.checkInProcess(
+      "kv.csv",
+      "--model",
+      "kv",
+      ...flags,
+    );
     assert.equal(code, 2);
     assert.ok(err.includes(`--map ${entry.split("=")[0]}=`), err);
     flags.push("--map", entry);
   }
-  assert.equal((await desk.check("kv.csv", ...flags, "--no-report")).code, 1);
+  assert.equal((await desk.summary("kv.csv", ...flags)).valid, false);
 
-  const { code, out } = await desk.check(
+  const { code, out } = await desk.checkInProcess(
     "kv.csv",
     ...flags,
     "--dry-run",
@@ -33,7 +38,7 @@ Deno.test("input: adding the flag that each error asks for leads to a verdict", 
   const { format, model, counts } = JSON.parse(out);
   assert.deepEqual([code, format, model, counts.put.ok], [0, "csv", "kv", 2]);
 
-  const strict = await desk.check(
+  const strict = await desk.checkInProcess(
     "kv.csv",
     ...flags,
     "--model",

@@ -19,15 +19,13 @@ async function tableOf(
     "history.jsonl",
     ...events.map((event) => JSON.stringify(event)),
   );
-  const { code, out } = await folder.check(
+  const { valid, isolation } = await folder.summary(
     "history.jsonl",
-    "--no-report",
-    "--json",
     "--consistency-models=read-committed",
     ...flags,
   );
-  assert.equal(code, 0);
-  return JSON.parse(out).isolation;
+  assert.equal(valid, true);
+  return isolation;
 }
 
 Deno.test("a missed own write is shown although the level permits it", async (t) => {

@@ -20,7 +20,7 @@ Deno.test("check: routine readings share one line, and warnings keep theirs", as
   );
   const args = ["log.csv", "--model=rw-register", "--map=transaction=txn"];
   const printed = notesIn(await folder.check(...args, "--no-report"));
-  const details = notesIn(await folder.check(...args, "--dry-run"));
+  const details = notesIn(await folder.checkInProcess(...args, "--dry-run"));
   // The warnings concern the unfinished transaction and the unused column.
   const [, ...warnings] = printed;
   assert.equal(warnings.length, 2, printed.join("\n"));

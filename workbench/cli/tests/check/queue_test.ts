@@ -49,7 +49,10 @@ Deno.test("check: a note names a model that a later --model overrides", async ()
 Deno.test("check: the error for an unknown function names the models that have it", async () => {
   using desk = new CheckFolder();
   desk.write("ok.jsonl", ...queueHistory(20));
-  const { code, err } = await desk.check("ok.jsonl", "--model=fifo-queue");
+  const { code, err } = await desk.checkInProcess(
+    "ok.jsonl",
+    "--model=fifo-queue",
+  );
   assert.equal(code, 2);
   assert.match(err, /\btotal-queue\b/);
 });

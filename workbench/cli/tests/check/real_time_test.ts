@@ -11,14 +11,12 @@ Deno.test("check: a valid history that contradicts real-time order gets a note",
       `0: r x _, w x 1\n1: w x 2\n\n2: r x ${read}`,
     );
     Deno.writeTextFileSync(file, JSON.stringify(events));
-    const { code, out } = await desk.check(
+    const { valid, notes } = await desk.summary(
       file,
-      "--no-report",
-      "--json",
       "--consistency-models=serializable",
     );
-    assert.equal(code, 0);
-    return JSON.parse(out).notes;
+    assert.equal(valid, true);
+    return notes;
   };
   const [note, ...others] = await notesFor(1);
   assertSnapshot(import.meta.url, "cli_check/real_time", note);

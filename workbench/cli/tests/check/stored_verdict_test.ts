@@ -30,9 +30,9 @@ Deno.test("stored verdict: a broken invariant is reported again, once", async ()
     disagreeing(echo),
     "-w echo --time-limit 2",
   );
-  const { code, out } = await recheck(run.folder, "--json");
-  assert.equal(code, 1, out);
-  const { findings, kinds } = JSON.parse(out);
+  using desk = new CheckFolder();
+  const { valid, findings, kinds } = await desk.summary(run.folder);
+  assert.equal(valid, false);
   assert.deepEqual(kinds, ["invariant-decided"]);
   assert.equal(findings.length, 1);
   assertMentions(findings[0], "owner");

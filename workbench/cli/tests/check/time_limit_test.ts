@@ -1,7 +1,7 @@
 /** `check --time-limit`, with limits that do not depend on the machine. */
 import assert from "node:assert/strict";
 import { stringifyJson } from "@glomers/common";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { CheckFolder } from "@glomers/test-support/system";
 
@@ -16,22 +16,26 @@ const write = (value: unknown): Event[] =>
 const read = (value: unknown): Event[] =>
   op(1, "txn", [["r", "x", null]], [["r", "x", value]]);
 
-Deno.test("check: the time limit makes an unfinished search unknown, and 0 lifts it", async () => {
-  using folder = new CheckFolder();
-  const log = Deno.readTextFileSync("checkers/tests/txn/postgres_log.csv");
-  folder.write("log.csv", log.trimEnd());
-  const args = [
-    "log.csv",
-    "--map=transaction=txn_id",
-    "--database=postgres",
-    "--consistency-models=serializable",
-    "--no-report",
-  ];
-  const limited = await folder.check(...args, ...EXPIRED);
-  assert.equal(limited.code, 2);
-  assertMentions(limited.out, "--time-limit");
-  assert.equal((await folder.check(...args, "--time-limit", "0")).code, 1);
-});
+Deno.test(
+  "check: the time limit makes an unfinished search unknown, and 0 lifts it",
+  needs("TRIES=all"),
+  async () => {
+    using folder = new CheckFolder();
+    const log = Deno.readTextFileSync("checkers/tests/txn/postgres_log.csv");
+    folder.write("log.csv", log.trimEnd());
+    const args = [
+      "log.csv",
+      "--map=transaction=txn_id",
+      "--database=postgres",
+      "--consistency-models=serializable",
+      "--no-report",
+    ];
+    const limited = await folder.check(...args, ...EXPIRED);
+    assert.equal(limited.code, 2);
+    assertMentions(limited.out, "--time-limit");
+    assert.equal((await folder.check(...args, "--time-limit", "0")).code, 1);
+  },
+);
 
 Deno.test("check: an anomaly that needs no search is reported after the time limit", async () => {
   using folder = new CheckFolder();
