@@ -28,7 +28,6 @@ const pairsOn = (hosts: readonly Host[]): Pair[] =>
 /** Runs the lanes at the same time, and fails with every cell that disagrees. */
 async function assertAgreement(
   lanes: readonly Iterable<Pair>[],
-  extent: "all" | "singleRun",
 ): Promise<void> {
   using builds = folderWith({});
   const disagreements: string[] = [];
@@ -42,7 +41,7 @@ async function assertAgreement(
       if (verdict === "impossible") continue;
       const subject = subjectOf(name, host, builds.path);
       using routes = new Routes(installation, behavior, host, subject);
-      for await (const [route, observed] of routes[extent]()) {
+      for await (const [route, observed] of routes.all()) {
         cells++;
         const [expected, actual] = [verdict, observed].map(formatVerdict);
         if (actual === expected) continue;
@@ -64,17 +63,6 @@ async function assertAgreement(
 }
 
 Deno.test(
-  "matrix: a sample of nodes keep their verdicts in the store",
-  needs("unix"),
-  () =>
-    assertAgreement([[
-      ["throw-on-load", "TypeScript"],
-      ["hang", "TypeScript"],
-      ["stop-on-damaged-disk", "TypeScript"],
-    ]], "singleRun"),
-);
-
-Deno.test(
   "matrix: every node gets one verdict on every host and by every route",
   needs("TRIES=all", "linux-x64", "cc", "clang-wasi", "python3"),
   () => {
@@ -83,7 +71,7 @@ Deno.test(
     const real = pairsOn(["process"]).values();
     const simulated = pairsOn(HOSTS.filter((host) => host !== "process"))
       .values();
-    return assertAgreement([real, real, simulated, simulated], "all");
+    return assertAgreement([real, real, simulated, simulated]);
   },
 );
 

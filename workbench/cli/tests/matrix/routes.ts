@@ -50,7 +50,7 @@ export class Routes implements Disposable {
 
   /** Yields the verdict of each route that applies. */
   async *all(): Observations {
-    yield* this.singleRun();
+    yield* this.#singleRun();
     if (this.host !== "process") yield* this.#search();
     // The first stage has no disk, and a stage uses WebAssembly only on a
     // machine without the tracer.
@@ -61,7 +61,7 @@ export class Routes implements Disposable {
   }
 
   /** Runs the node once, and then reads the stored run. */
-  async *singleRun(): Observations {
+  async *#singleRun(): Observations {
     const command = this.host === "process" ? "test" : "simulate";
     const output = await this.#runNode(command);
     yield [command, observeJson(output)];
