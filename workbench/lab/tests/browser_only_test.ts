@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundle } from "@glomers/bundles";
+import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -58,16 +59,27 @@ for (
       return found ? [`${relative(root, local)}: ${found[0]}`] : [];
     });
     assert.deepEqual(users, []);
-    // Check the bundle too, because it includes third-party libraries.
-    assert.doesNotMatch(
-      bundle(entry),
-      /(from|import|import\(|require\()\s*["']node:/,
-    );
   });
 
-  Deno.test(`lab: ${path} uses only syntax that the browsers in the lab's README support`, () => {
-    // Safari lacks `using` before 27.3. The pattern requires a variable name,
-    // so it skips strings that mention the keyword.
-    assert.doesNotMatch(bundle(entry), /\busing [$\w]+ ?=[^=>]/);
-  });
+  // The bundle also has third-party libraries. It takes seconds to build.
+  Deno.test(
+    `lab: the bundle of ${path} imports no Node.js module`,
+    needs("TRIES=all"),
+    () => {
+      assert.doesNotMatch(
+        bundle(entry),
+        /(from|import|import\(|require\()\s*["']node:/,
+      );
+    },
+  );
+
+  Deno.test(
+    `lab: ${path} uses only syntax that the browsers in the lab's README support`,
+    needs("TRIES=all"),
+    () => {
+      // Safari lacks `using` before 27.3. The pattern requires a variable name,
+      // so it skips strings that mention the keyword.
+      assert.doesNotMatch(bundle(entry), /\busing [$\w]+ ?=[^=>]/);
+    },
+  );
 }

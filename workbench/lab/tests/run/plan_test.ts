@@ -13,7 +13,7 @@ import {
 } from "../../run/plan.ts";
 import { commandFor } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, trials } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -32,9 +32,12 @@ const settings = fc.record({
   args: fc.array(fc.constantFrom("--durable", "a&b=c", "ä/+ %", "--x")),
 }, { noNullPrototype: true });
 
+/** Any code point. The unit "binary" takes fast-check two seconds to set up. */
+const character = fc.nat(0x10ffff).map((code) => String.fromCodePoint(code));
+
 const edits = fc.dictionary(
   fc.constantFrom("broadcast.ts", "mine/x.ts"),
-  fc.string({ unit: "binary" }).map((text) => text.toWellFormed()),
+  fc.string({ unit: character }).map((text) => text.toWellFormed()),
   { noNullPrototype: true },
 );
 
@@ -74,7 +77,7 @@ Deno.test("plan: survives a round trip through a URL", () =>
         assert.deepEqual(await planIn(hash), made);
       },
     ),
-    { numRuns: 200 },
+    trials(200),
   ));
 
 Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", async (t) => {

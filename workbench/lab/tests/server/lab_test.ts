@@ -3,7 +3,11 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/common";
 import { makePages } from "../../server/lab.ts";
-import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
+import {
+  glomers,
+  withStore,
+  workbenchRunFiles,
+} from "@glomers/test-support/system";
 import { loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -32,35 +36,40 @@ const lab = (store: string, ...args: readonly string[]) =>
   });
 
 async function errorOutput(store: string, ...args: readonly string[]) {
-  const { code, stderr } = await lab(store, ...args).output();
+  const { code, err } = await glomers("lab", store, "--no-open", ...args);
   assert.equal(code, 2);
-  return new TextDecoder().decode(stderr);
+  return err;
 }
 
-Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) => {
-  await withStore(workbenchRunFiles(), async (store) => {
-    const child = lab(store, "--port", "0").spawn();
-    const lines = linesOf(child.stdout);
-    const { value: first = "" } = await lines.next();
-    const [, address = ""] = /(http:\/\/127\.0\.0\.1:\d+\/)playground\/$/.exec(
-      first,
-    ) ?? [];
-    const answer = await fetch(`${address}runs`);
-    assert.equal((await answer.json()).runs.length, 1);
-    // The connection stays open, as a browser's would, and must not block the
-    // exit.
-    const port = new URL(address).port;
-    await wording.assert(t, await errorOutput(store, "--port", port), [port]);
-    child.kill("SIGINT");
-    assert.equal((await child.status).code, 130);
-    for await (const _ of lines);
-    await child.stderr.cancel();
-  });
-});
+// The command first builds four bundles, which takes long in a new clone.
+Deno.test(
+  "lab: prints its URL, serves requests and stops on Ctrl-C",
+  needs("TRIES=all"),
+  async (t) => {
+    await withStore(workbenchRunFiles(), async (store) => {
+      const child = lab(store, "--port", "0").spawn();
+      const lines = linesOf(child.stdout);
+      const { value: first = "" } = await lines.next();
+      const [, address = ""] =
+        /(http:\/\/127\.0\.0\.1:\d+\/)playground\/$/.exec(
+          first,
+        ) ?? [];
+      const answer = await fetch(`${address}runs`);
+      assert.equal((await answer.json()).runs.length, 1);
+      // The connection stays open, as a browser's would, and must not block the
+      // exit.
+      const port = new URL(address).port;
+      await wording.assert(t, await errorOutput(store, "--port", port), [port]);
+      child.kill("SIGINT");
+      assert.equal((await child.status).code, 130);
+      for await (const _ of lines);
+      await child.stderr.cancel();
+    });
+  },
+);
 
 Deno.test(
   "lab: rejects a missing folder, a single run's folder and invalid arguments",
-  needs("TRIES=all"),
   async (t) => {
     await withStore(workbenchRunFiles(), async (store) => {
       await wording.assert(t, await errorOutput(`${store}/x`), [store]);
