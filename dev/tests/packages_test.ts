@@ -36,6 +36,13 @@ const modules: readonly string[] = [
 
 const known: ReadonlySet<string> = new Set(modules);
 
+const specifiersByModule: Graph = new Map(
+  modules.map((path) => [path, specifiersOf(path)]),
+);
+
+const importersOf = (specifier: string): string[] =>
+  modules.filter((path) => specifiersByModule.get(path)?.includes(specifier));
+
 const isTest = (path: string): boolean => /(^|\/)tests\//.test(path);
 
 /** The paths of node programs, and of the modules that they share. */
@@ -130,7 +137,9 @@ const isUpward = (importer: string, target: string): boolean =>
 
 Deno.test("packages: no import reaches into another package", () => {
   assert.deepEqual(
-    modules.flatMap((path) => intrusions(path, specifiersOf(path))),
+    [...specifiersByModule].flatMap(([path, specifiers]) =>
+      intrusions(path, specifiers)
+    ),
     [],
   );
 });
@@ -193,9 +202,7 @@ Deno.test("modules: the lab's page imports its logic, and not the reverse", () =
 });
 
 Deno.test("packages: only tests and dev/ import the cluster's components", () => {
-  const importers = modules.filter((path) =>
-    specifiersOf(path).includes("@glomers/cluster/components")
-  );
+  const importers = importersOf("@glomers/cluster/components");
   assert.ok(importers.length > 0);
   assert.deepEqual(
     importers.filter((path) => !isTest(path) && !path.startsWith("dev/")),
@@ -233,7 +240,7 @@ Deno.test("modules: a cycle of two modules is detected", () => {
 
 Deno.test("property tests import fast-check through the module that seeds it", () => {
   assert.deepEqual(
-    modules.filter((path) => specifiersOf(path).includes("fast-check")),
+    importersOf("fast-check"),
     ["dev/test_support/fast_check.ts"],
   );
 });

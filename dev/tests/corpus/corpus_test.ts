@@ -9,7 +9,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import { formats, models } from "@glomers/checkers";
 import { findingsIn, verifyOutcome } from "../evidence/outcome.ts";
 import { formatProblem } from "@glomers/test-support/evidence";
-import { assertSnapshot, needs } from "@glomers/test-support";
+import { assertSnapshot, needs, triedOf } from "@glomers/test-support";
 import { type Case, cases, historyCases } from "./cases.ts";
 import { extract, withoutProse } from "./extract.ts";
 import {
@@ -26,6 +26,14 @@ const groups = Map.groupBy(cases, ({ name }) => groupOf(name));
 
 /** The groups whose runs take seconds. Other tests run the same programs. */
 const SLOW_GROUPS = ["kafka", "lessons"];
+
+/** The groups of which the quick tests run only a sample. */
+const SAMPLED_GROUPS = [
+  "basic",
+  "lin-kv",
+  "txn-list-append",
+  "txn-rw-register",
+];
 
 /** The parts of a case's outcome that the tests need. */
 interface Summary {
@@ -51,9 +59,12 @@ async function summarize(members: readonly Case[]): Promise<Summary[]> {
 }
 
 for (const [group, members] of groups) {
-  const options = needs(SLOW_GROUPS.includes(group) && "TRIES=all");
+  const isSlow = SLOW_GROUPS.includes(group);
+  const isSampled = SAMPLED_GROUPS.includes(group);
+  const options = needs(isSlow && "TRIES=all");
   let cached: Promise<Summary[]> | undefined;
-  const summaries = (): Promise<Summary[]> => cached ??= summarize(members);
+  const summaries = (): Promise<Summary[]> =>
+    cached ??= summarize(isSampled ? triedOf(members) : members);
 
   Deno.test(`corpus: the data of ${group} is unchanged`, options, async () => {
     const frozen = parseCases(Deno.readTextFileSync(dataFile(group)));
@@ -83,7 +94,7 @@ for (const [group, members] of groups) {
 
   Deno.test(
     `corpus: the findings of ${group} match their snapshot`,
-    options,
+    needs((isSlow || isSampled) && "TRIES=all"),
     async () => {
       const texts = (await summaries())
         .filter(({ paragraphs }) => paragraphs.length > 0)

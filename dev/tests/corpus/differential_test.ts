@@ -19,6 +19,7 @@ import {
 } from "@glomers/test-support/histories";
 import { historyCases } from "./cases.ts";
 import { type HistoryCase, historyCase } from "./history_case.ts";
+import { triedOf } from "@glomers/test-support";
 
 function read({ content }: HistoryCase): Promise<ReadHistory> {
   return readHistory(new Blob([content().slice()]).stream());
@@ -42,7 +43,11 @@ function assertTableAgrees(
 
 Deno.test("the command, the library and the columnar path agree on the corpus", async () => {
   const columnarVerdicts = new Set<CheckResult["valid"]>();
-  for (const member of historyCases) {
+  // Every sample needs histories that are checked in columns.
+  const registers = historyCases.filter(({ name }) =>
+    /^models\/cas.register/.test(name)
+  );
+  for (const member of new Set([...triedOf(historyCases), ...registers])) {
     const { name, model } = member;
     const { result, options, json, isColumnar } = await member.run();
     const library = check(await read(member), model, options);

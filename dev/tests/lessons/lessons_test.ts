@@ -18,7 +18,7 @@ import { formatFaultScript } from "@glomers/cluster/faults";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { kindsOf, type TestResult } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
-import { triedOf, tries } from "@glomers/test-support";
+import { needs, triedOf, tries } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
@@ -77,14 +77,19 @@ function checkValid({ valid, seed, explanation }: TestResult): void {
   assert.equal(valid, true, `${seed}: ${explanation.join("\n")}`);
 }
 
-for (const [{ id }, step] of steps) {
-  Deno.test(`lessons: ${id}/${step.id} behaves as its claims state`, async () => {
-    for (const claim of triedOf(step.claims)) {
-      await verifyClaim(step, claim).catch((error) => {
-        throw new Error(`${claim.title}: ${error.message}`);
-      });
-    }
-  });
+// The quick tests run only the first step of each lesson.
+for (const [{ id, steps: [first] }, step] of steps) {
+  Deno.test(
+    `lessons: ${id}/${step.id} behaves as its claims state`,
+    needs(step !== first && "TRIES=all"),
+    async () => {
+      for (const claim of triedOf(step.claims)) {
+        await verifyClaim(step, claim).catch((error) => {
+          throw new Error(`${claim.title}: ${error.message}`);
+        });
+      }
+    },
+  );
 }
 
 Deno.test("lessons: each lesson has 3 to 6 steps, each with a unique ID and at least one claim", () => {

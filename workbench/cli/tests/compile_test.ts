@@ -59,33 +59,37 @@ Deno.test(
     }),
 );
 
-Deno.test("compile: executables that answer init are kept, with their shebang's permissions", () =>
-  withFolder(async (folder) => {
-    writeScript(
-      join(folder, "deno"),
-      `shift
+Deno.test(
+  "compile: executables that answer init are kept, with their shebang's permissions",
+  needs("TRIES=all"),
+  () =>
+    withFolder(async (folder) => {
+      writeScript(
+        join(folder, "deno"),
+        `shift
 while [ "$1" != --output ]; do flags="$flags $1"; shift; done
 printf '#!/bin/sh\\nexec "%s" run %s "%s"\\n' "${Deno.execPath()}" "$flags" "$PWD/$3" >"$2"
 chmod +x "$2"`,
-    );
-    const { code, errors, files } = await compileInto(folder, "");
-    assert.equal(code, 0, errors);
-    assert.deepEqual(files, [
-      "broadcast",
-      "counter",
-      "echo",
-      "g_set",
-      "kafka",
-      "lin_kv",
-      "list_append",
-      "txn",
-      "unique_ids",
-    ]);
-    const read = (name: string) =>
-      Deno.readTextFileSync(join(folder, "bin", name));
-    assert.match(read("lin_kv"), /--allow-read=data --allow-write=data/);
-    assert.doesNotMatch(read("echo"), /--allow/);
-  }));
+      );
+      const { code, errors, files } = await compileInto(folder, "");
+      assert.equal(code, 0, errors);
+      assert.deepEqual(files, [
+        "broadcast",
+        "counter",
+        "echo",
+        "g_set",
+        "kafka",
+        "lin_kv",
+        "list_append",
+        "txn",
+        "unique_ids",
+      ]);
+      const read = (name: string) =>
+        Deno.readTextFileSync(join(folder, "bin", name));
+      assert.match(read("lin_kv"), /--allow-read=data --allow-write=data/);
+      assert.doesNotMatch(read("echo"), /--allow/);
+    }),
+);
 
 Deno.test("compile: an executable that exits, hangs or prints something else fails the check", () =>
   withFolder(async (folder) => {

@@ -61,13 +61,17 @@ Deno.test(
   },
 );
 
-Deno.test("external server: a failure shows the levels and the nearby faults", async () => {
-  const output = await outputOf(
-    "-w txn-list-append --nemesis ./harmless.ts --verbose",
-    1,
-  );
-  assertMentions(output, "isolation level", "Fault event", "-storm");
-});
+Deno.test(
+  "external server: a failure shows the levels and the nearby faults",
+  needs("TRIES=all"),
+  async () => {
+    const output = await outputOf(
+      "-w txn-list-append --nemesis ./harmless.ts --verbose",
+      1,
+    );
+    assertMentions(output, "isolation level", "Fault event", "-storm");
+  },
+);
 
 Deno.test(
   "external server: a fault that throws gives no verdict",

@@ -94,15 +94,19 @@ Deno.test({
   }
 });
 
-Deno.test("file names: a program runs from a path with URL syntax", async () => {
-  const echo = new URL("../../../echo.ts", import.meta.url);
-  const name = "#1 ?%20/node.ts";
-  using folder = folderWith({ [name]: `export { default } from "${echo}";` });
-  const program = join(folder.path, name);
-  await using pool = new SeedPool({ programs: [program], timeout: 60 });
-  const run = parseRun(["-w", "echo", "--program", program, "--seed", "s"]);
-  assert.equal((await pool.run({ run })).valid, true);
-});
+Deno.test(
+  "file names: a program runs from a path with URL syntax",
+  needs("TRIES=all"),
+  async () => {
+    const echo = new URL("../../../echo.ts", import.meta.url);
+    const name = "#1 ?%20/node.ts";
+    using folder = folderWith({ [name]: `export { default } from "${echo}";` });
+    const program = join(folder.path, name);
+    await using pool = new SeedPool({ programs: [program], timeout: 60 });
+    const run = parseRun(["-w", "echo", "--program", program, "--seed", "s"]);
+    assert.equal((await pool.run({ run })).valid, true);
+  },
+);
 
 /** Returns the arguments that a shell passes to the script in a command. */
 function pasted(command: string, script: string): string[] {

@@ -11,7 +11,11 @@ import {
   NOT_DETERMINISTIC,
   SeedPool,
 } from "@glomers/search/pool";
-import { captured, splitArguments } from "@glomers/test-support/system";
+import {
+  captured,
+  folderWith,
+  splitArguments,
+} from "@glomers/test-support/system";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -81,7 +85,7 @@ const replayOf = (out: string) =>
 
 Deno.test("simulate: a search without failures exits with 0", async () => {
   const { code, out } = await inProcesses(
-    "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6 --json",
+    "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6 --jobs 1 --json",
   );
   assert.equal(code, 0, out);
   const { valid, stories, cells: [{ seeds, failed }] } = JSON.parse(out);
@@ -244,37 +248,45 @@ Deno.test("simulate: --shrink removes steps of a fault script and prints the rem
   }
 });
 
-Deno.test("simulate: --shrink never ends with more faults or operations than it began with", async () => {
-  // Another seed could fail through a partition instead of message loss, but
-  // that run would not be smaller.
-  const { code, json: { before, after, anomalyCounts } } = await simulateJson(
-    `${FAILING} --nemesis partition,pause --nemesis-schedule random --seed c ${SHRINK}`,
-  );
-  assert.equal(code, 1);
-  assert.deepEqual([before.faults, after.faults], [0, 0]);
-  assert.ok(anomalyCounts.lost > 0);
-  assert.ok(after.operations <= before.operations);
-});
-
-Deno.test("simulate: a program that cannot be loaded is reported once, with exit code 2", async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(file, "import '../nowhere.ts';");
-    const { code, err } = await inProcesses(
-      `-w echo --program ${file} --seeds 20`,
+Deno.test(
+  "simulate: --shrink never ends with more faults or operations than it began with",
+  needs("TRIES=all"),
+  async () => {
+    // Another seed could fail through a partition instead of message loss, but
+    // that run would not be smaller.
+    const { code, json: { before, after, anomalyCounts } } = await simulateJson(
+      `${FAILING} --nemesis partition,pause --nemesis-schedule random --seed c ${SHRINK}`,
     );
-    assert.equal(code, 2, err);
-    assert.equal(err.match(/"\S*\/nowhere\.ts"/g)?.length, 1, err);
-    assert.match(err, /line 1: cannot import .*no such file/);
-    assert.doesNotMatch(err, /seed_worker/); // no internal stack trace
-  } finally {
-    await Deno.remove(file);
-  }
-  await assert.rejects(simulate("-w echo --program ecko.ts --seeds 2"), {
-    name: "RunError",
-    message: /--program.*\/ecko\.ts/,
-  });
-});
+    assert.equal(code, 1);
+    assert.deepEqual([before.faults, after.faults], [0, 0]);
+    assert.ok(anomalyCounts.lost > 0);
+    assert.ok(after.operations <= before.operations);
+  },
+);
+
+Deno.test(
+  "simulate: a program that cannot be loaded is reported once, with exit code 2",
+  needs("TRIES=all"),
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      await Deno.writeTextFile(file, "import '../nowhere.ts';");
+      const { code, err } = await inProcesses(
+        `-w echo --program ${file} --seeds 20`,
+      );
+      assert.equal(code, 2, err);
+      assert.equal(err.match(/"\S*\/nowhere\.ts"/g)?.length, 1, err);
+      assert.match(err, /line 1: cannot import .*no such file/);
+      assert.doesNotMatch(err, /seed_worker/); // no internal stack trace
+    } finally {
+      await Deno.remove(file);
+    }
+    await assert.rejects(simulate("-w echo --program ecko.ts --seeds 2"), {
+      name: "RunError",
+      message: /--program.*\/ecko\.ts/,
+    });
+  },
+);
 
 Deno.test(
   "simulate: a program's console output is shown in a replay but not in a search",
@@ -332,22 +344,24 @@ Deno.test("simulate: a program has no permissions, and the error names the denie
   const atStart = (code: string) =>
     `export default () => { (async () => { ${code}; })(); };`;
   const atImport = (code: string) => `${code}; export default () => {};`;
-  const read = 'await Deno.readTextFile("/etc/passwd")';
+  using outside = folderWith({ secret: "" });
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const read = `await Deno.readTextFile("${outside.path}/secret")`;
   const programs = ([
     ["read", read, atStart],
     ["read", read, atImport],
     ["read", read, inHandler],
     [
       "read",
-      'await (await import("node:fs/promises")).readFile("/etc/passwd")',
+      `await (await import("node:fs/promises")).readFile("${outside.path}/secret")`,
       inHandler,
     ],
     [
       "write",
-      'await Deno.writeTextFile("/tmp/written-by-a-program", "")',
+      `await Deno.writeTextFile("${outside.path}/written", "")`,
       atStart,
     ],
-    ["net", "await Deno.connect({ port: 8000 })", inHandler],
+    ["net", `await Deno.connect({ port: ${listener.addr.port} })`, inHandler],
     ["net", "Deno.listen({ port: 0 })", atImport],
     ["run", 'await new Deno.Command("true").output()', atStart],
     ["sys", "Deno.hostname()", inHandler],

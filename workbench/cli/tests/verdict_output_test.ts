@@ -14,7 +14,7 @@ import {
   normalized,
   splitArguments,
 } from "@glomers/test-support/system";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, needs, sized } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -83,10 +83,14 @@ for (
   };
   Deno.test(`verdict output: ${name}`, assertOutput);
   if (/--(seeds|shrink)/.test(args)) {
-    Deno.test(`verdict output: ${name} is the same on a slow machine`, async () => {
-      using _clock = slowMachine();
-      await assertOutput();
-    });
+    Deno.test(
+      `verdict output: ${name} is the same on a slow machine`,
+      needs(name === "shrink" && "TRIES=all"),
+      async () => {
+        using _clock = slowMachine();
+        await assertOutput();
+      },
+    );
   }
 }
 
@@ -104,7 +108,10 @@ Deno.test("verdict output: the short form states the first finding once", async 
 });
 
 Deno.test("verdict output: the next commands lead from a failure to a small replay", async () => {
-  const failure = await simulateJson(`${KAFKA_BUG} --seed log/1`);
+  const seconds = sized({ quick: 2, full: 5 });
+  const failure = await simulateJson(
+    `${KAFKA_BUG} --seed log/1 --time-limit ${seconds}`,
+  );
   const shrunk = await simulateJson(argumentsOf(failure.next));
   assert.equal(shrunk.valid, false);
   const replay = await simulateJson(argumentsOf(shrunk.replay));

@@ -221,42 +221,51 @@ Deno.test(
     }),
 );
 
-Deno.test("store: --disk is rejected if the run's folder cannot be created", () =>
-  inFolder(async (folder) => {
-    const { code, err } = await output(`${commands.test} --disk`, {
-      before: "echo >store",
-      folder,
-    });
-    assert.equal(code, 2);
-    assertMentions(err, "--disk");
-  }));
+Deno.test(
+  "store: --disk is rejected if the run's folder cannot be created",
+  needs("TRIES=all"),
+  () =>
+    inFolder(async (folder) => {
+      const { code, err } = await output(`${commands.test} --disk`, {
+        before: "echo >store",
+        folder,
+      });
+      assert.equal(code, 2);
+      assertMentions(err, "--disk");
+    }),
+);
 
-Deno.test("store: scripts for Maelstrom find its links, files and closing line", () =>
-  inFolder(async (folder) => {
-    const settings = { folder, before: "export RUN_SH='my tools/maelstrom'" };
-    const flags = `-w txn-rw-register --bin "${root}txn.ts" --node-count 1 ` +
-      "--rate 100 --time-limit 1 --consistency-models read-committed";
-    const ending = /\n :valid\? true}\n\n\nEverything looks good!.*\n$/;
-    assert.match(
-      (await output(`test ${flags} --no-report`, settings)).out,
-      ending,
-    );
-    assert.match((await output(`analyze ${flags}`, settings)).out, ending);
-    const link = (name: string) => Deno.readLinkSync(`${folder}/store/${name}`);
-    const run = `txn-rw-register/${link("txn-rw-register/latest")}`;
-    assert.deepEqual([link("current"), link("latest")], [run, run]);
-    const read = (name: string) =>
-      Deno.readTextFileSync(`${folder}/store/${run}/${name}`);
-    assert.match(read("jepsen.log"), ending);
-    const [, results] = /jepsen\.store Wrote (.*)/.exec(read("jepsen.log")) ??
-      [];
-    assert.equal(Deno.readTextFileSync(results), read("results.edn"));
-    assert.match(read("history.txt"), /^0\t:ok\t:txn\t\[\[:w \d+ \d+\]/m);
-    assert.deepEqual(
-      read("history.edn").match(/(?<=^\{:index \d+, :time )\d+/gm),
-      read("history.jsonl").match(/(?<="time":)\d+/g),
-    );
-  }));
+Deno.test(
+  "store: scripts for Maelstrom find its links, files and closing line",
+  needs("TRIES=all"),
+  () =>
+    inFolder(async (folder) => {
+      const settings = { folder, before: "export RUN_SH='my tools/maelstrom'" };
+      const flags = `-w txn-rw-register --bin "${root}txn.ts" --node-count 1 ` +
+        "--rate 100 --time-limit 1 --consistency-models read-committed";
+      const ending = /\n :valid\? true}\n\n\nEverything looks good!.*\n$/;
+      assert.match(
+        (await output(`test ${flags} --no-report`, settings)).out,
+        ending,
+      );
+      assert.match((await output(`analyze ${flags}`, settings)).out, ending);
+      const link = (name: string) =>
+        Deno.readLinkSync(`${folder}/store/${name}`);
+      const run = `txn-rw-register/${link("txn-rw-register/latest")}`;
+      assert.deepEqual([link("current"), link("latest")], [run, run]);
+      const read = (name: string) =>
+        Deno.readTextFileSync(`${folder}/store/${run}/${name}`);
+      assert.match(read("jepsen.log"), ending);
+      const [, results] = /jepsen\.store Wrote (.*)/.exec(read("jepsen.log")) ??
+        [];
+      assert.equal(Deno.readTextFileSync(results), read("results.edn"));
+      assert.match(read("history.txt"), /^0\t:ok\t:txn\t\[\[:w \d+ \d+\]/m);
+      assert.deepEqual(
+        read("history.edn").match(/(?<=^\{:index \d+, :time )\d+/gm),
+        read("history.jsonl").match(/(?<="time":)\d+/g),
+      );
+    }),
+);
 
 Deno.test(
   "store: a run is stored and found without symbolic links",

@@ -142,20 +142,24 @@ Deno.test(
   },
 );
 
-Deno.test("report: bundling without a registry or cache gives a clear error", async () => {
-  using folder = folderWith({});
-  await using registry = Deno.serve({
-    hostname: "127.0.0.1",
-    port: 0,
-    onListen() {},
-  }, () => new Response(null, { status: 404 }));
-  const output = await bundleIn(folder.path, {
-    DENO_DIR: join(folder.path, "cache"),
-    NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
-  });
-  assertMentions(output, "RunError", "`glomers report`");
-  assert.doesNotMatch(output, /Stack backtrace|\n/);
-});
+Deno.test(
+  "report: bundling without a registry or cache gives a clear error",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    await using registry = Deno.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      onListen() {},
+    }, () => new Response(null, { status: 404 }));
+    const output = await bundleIn(folder.path, {
+      DENO_DIR: join(folder.path, "cache"),
+      NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
+    });
+    assertMentions(output, "RunError", "`glomers report`");
+    assert.doesNotMatch(output, /Stack backtrace|\n/);
+  },
+);
 
 Deno.test(
   "report: the page's code is the same without a writable cache",

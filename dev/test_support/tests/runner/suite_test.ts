@@ -5,6 +5,7 @@ import type { Suite } from "../../runner/suite.ts";
 import { folderWith } from "../../system/files.ts";
 import { isAlive, lineIn, until } from "../../system/processes.ts";
 import { needs } from "../../system/requirements.ts";
+import { triedOf } from "../../tries.ts";
 
 /** Starts a suite in another process. */
 function start(suite: Partial<Suite>, jobs = 2): Deno.ChildProcess {
@@ -34,7 +35,7 @@ const PASSING = `
   Deno.test("uneventful", (t) => t.step("uneventful step", () => {}));
   Deno.test.ignore("uneventful and slow", () => {});`;
 
-for (const jobs of [1, 2]) {
+for (const jobs of triedOf([2, 1])) {
   Deno.test(`suite: only failures are listed, each with its message and file (DENO_JOBS=${jobs})`, async () => {
     using folder = folderWith({
       "a_test.ts": PASSING,

@@ -72,7 +72,7 @@ for (const [file, flags, valid] of cases) {
     `differential, simulated: ${title}`,
     isPython
       ? needs("linux-x64", "python3", "TRIES=all")
-      : needs(file !== "top_level_set.ts" && "TRIES=all"),
+      : needs((file !== "top_level_set.ts" || valid) && "TRIES=all"),
     () =>
       assertVerdict(
         `simulate ${isPython ? "--bin" : "--program"} ${file} ${common}`,

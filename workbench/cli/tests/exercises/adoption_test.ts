@@ -4,7 +4,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { findStage } from "@glomers/exercises";
 import { assertMentions, needs } from "@glomers/test-support";
-import { folderWith, Learner, shell } from "@glomers/test-support/system";
+import {
+  folderWith,
+  glomers,
+  Learner,
+  shell,
+} from "@glomers/test-support/system";
 import { formatTask } from "../../commands/exercises/stage_text.ts";
 import { stagesToRecheck } from "../../commands/exercises/status.ts";
 import { buildNode } from "../../project/build_node.ts";
@@ -27,10 +32,9 @@ const repository = (
 
 Deno.test("adoption: new adds one file, and status lists the gaps", async () => {
   using folder = folderWith({ "README.md": "mine", "echo": "mine" });
-  const { code, text } = await shell(
-    '"$GLOMERS" new other .; "$GLOMERS" status',
-    folder.path,
-  );
+  const created = await glomers("new", "other", folder.path);
+  assert.equal(created.code, 0, created.err);
+  const { code, text } = await shell('"$GLOMERS" status', folder.path);
   assert.equal(code, 0, text);
   assert.deepEqual(readdirSync(folder.path).sort(), [
     "README.md",
@@ -38,8 +42,9 @@ Deno.test("adoption: new adds one file, and status lists the gaps", async () => 
     "glomers.json",
   ]);
   assert.equal(readFileSync(join(folder.path, "echo"), "utf8"), "mine");
-  assertMentions(text, "Fill in", "no program: 1, 2, 3a");
-  assert.equal((await shell('"$GLOMERS" new go .', folder.path)).code, 2);
+  assertMentions(created.out, "Fill in");
+  assertMentions(text, "no program: 1, 2, 3a");
+  assert.equal((await glomers("new", "go", folder.path)).code, 2);
   assert.equal(new Project(folder.path).language.id, "other");
 });
 
@@ -131,20 +136,24 @@ Deno.test("task: the runs are those that the stage's program gets", () => {
   assert.doesNotMatch(taskOf("7b"), /checks for races/);
 });
 
-Deno.test("new: go.mod has the newest loop variables that Go supports", async () => {
-  for (
-    const [installed, expected] of [["1.21.5", "1.21"], ["1.25.0", "1.22"]]
-  ) {
-    using folder = folderWith({
-      go: `#!/bin/sh\necho go version go${installed} linux/amd64`,
-    });
-    const { text } = await shell(
-      'PATH="$PWD:$PATH" "$GLOMERS" new go p; cat p/go.mod',
-      folder.path,
-    );
-    assertMentions(text, `\ngo ${expected}\n`);
-  }
-});
+Deno.test(
+  "new: go.mod has the newest loop variables that Go supports",
+  needs("TRIES=all"),
+  async () => {
+    for (
+      const [installed, expected] of [["1.21.5", "1.21"], ["1.25.0", "1.22"]]
+    ) {
+      using folder = folderWith({
+        go: `#!/bin/sh\necho go version go${installed} linux/amd64`,
+      });
+      const { text } = await shell(
+        'PATH="$PWD:$PATH" "$GLOMERS" new go p; cat p/go.mod',
+        folder.path,
+      );
+      assertMentions(text, `\ngo ${expected}\n`);
+    }
+  },
+);
 
 /** A node for stage 1, whose handlers race unless its argument is `safe`. */
 const GO_NODE = `package main

@@ -14,7 +14,7 @@ import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
 import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
@@ -39,18 +39,22 @@ Deno.test("new: every language has a starter for every exercise", () => {
   }
 });
 
-Deno.test("new: the printed commands work when they are pasted", async () => {
-  using folder = folderWith({});
-  const created = await shell(
-    `ln -s "$GLOMERS" run.sh; ./run.sh new python "Bob's nodes"`,
-    folder.path,
-  );
-  assert.equal(created.code, 0, created.text);
-  const [cd, task] = created.text.match(/^ {2}.*/gm) ?? [];
-  const { code, text } = await shell(`${cd}\n${task}`, folder.path);
-  assert.equal(code, 0, text);
-  assert.ok(unwrapped(text).includes(allStages[0].stage.task[0]), text);
-});
+Deno.test(
+  "new: the printed commands work when they are pasted",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    const created = await shell(
+      `ln -s "$GLOMERS" run.sh; ./run.sh new python "Bob's nodes"`,
+      folder.path,
+    );
+    assert.equal(created.code, 0, created.text);
+    const [cd, task] = created.text.match(/^ {2}.*/gm) ?? [];
+    const { code, text } = await shell(`${cd}\n${task}`, folder.path);
+    assert.equal(code, 0, text);
+    assert.ok(unwrapped(text).includes(allStages[0].stage.task[0]), text);
+  },
+);
 
 Deno.test(
   "new: a usage error exits with 2 and writes nothing",
@@ -88,12 +92,13 @@ Deno.test(
 Deno.test("hint: each call reveals one more hint, also in a subfolder", async () => {
   using learner = new Learner("go");
   const { hints } = stageNamed("3c").stage;
-  for (const expected of [1, 2, 3, 3]) {
+  const counts = sized({ quick: [1, 2], full: [1, 2, 3, 3] });
+  for (const expected of counts) {
     const { text } = await learner.glomers("hint 3c", "cmd/echo");
     const shown = hints.filter((hint) => unwrapped(text).includes(hint));
     assert.deepEqual(shown, hints.slice(0, expected));
   }
-  assert.deepEqual(learner.project.progressOf("3c"), { hints: 3 });
+  assert.deepEqual(learner.project.progressOf("3c"), { hints: counts.at(-1) });
 });
 
 Deno.test(

@@ -11,7 +11,7 @@ import {
   splitArguments,
   withStore,
 } from "@glomers/test-support/system";
-import { assertSnapshot, needs } from "@glomers/test-support";
+import { assertSnapshot, needs, sized } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
@@ -49,11 +49,17 @@ const argumentsOf = (replay: string): string =>
 const tellAll =
   `-w broadcast --program ${root}lessons/broadcast/1_tell_all.ts --seed test`;
 
+/** Limits a search of the quick tests to small runs in one worker. */
+const SIZE = sized({
+  quick: "--jobs 1 --node-count 2 --time-limit 3 --rate 5",
+  full: "",
+});
+
 Deno.test("fuzz: a failure is shrunk, stored with its script and report, and replayed by the printed command", () =>
   withStore({}, async (folder) => {
     const { code, text } = await glomers(
       folder,
-      `fuzz ${tellAll} --nemesis partition --runs 1000 --json`,
+      `fuzz ${tellAll} --nemesis partition --runs 1000 ${SIZE} --json`,
     );
     const {
       valid,
@@ -130,16 +136,20 @@ Deno.test(
     }),
 );
 
-Deno.test("fuzz: a search in which no run is valid has an unknown verdict", () =>
-  withStore({}, async (folder) => {
-    const { code, text } = await glomers(
-      folder,
-      `fuzz -w lin-kv --program ${root}echo.ts --runs 3 --json`,
-    );
-    const { valid, findings } = JSON.parse(text);
-    assert.deepEqual([code, valid], [2, "unknown"]);
-    assert.ok(findings.length > 0);
-  }));
+Deno.test(
+  "fuzz: a search in which no run is valid has an unknown verdict",
+  needs("TRIES=all"),
+  () =>
+    withStore({}, async (folder) => {
+      const { code, text } = await glomers(
+        folder,
+        `fuzz -w lin-kv --program ${root}echo.ts --runs 3 --json`,
+      );
+      const { valid, findings } = JSON.parse(text);
+      assert.deepEqual([code, valid], [2, "unknown"]);
+      assert.ok(findings.length > 0);
+    }),
+);
 
 /** Has two assertions that fail, and rejects every request of one type. */
 const picky = `export default function (node) {

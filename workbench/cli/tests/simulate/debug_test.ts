@@ -138,31 +138,37 @@ Deno.test("--break-at distinguishes the messages that a resumed node handles at 
   assert.deepEqual(lines, [3, 4]);
 });
 
-Deno.test("--break-at explains why it cannot pause", async (t) => {
-  await using fixture = new Fixture();
-  const refusal = (id: number, ...flags: string[]) =>
-    wording.rejects(t, fixture.find(id, ...flags), { name: "UnusableProgram" });
-  assertMentions(await refusal(9999), 9999);
-  await refusal(idOf(1, "echo_ok"));
-  const script = join(fixture.folder.path, "faults.jsonl");
-  Deno.writeTextFileSync(script, '{"at":0,"do":"drop","message":3}');
-  assertMentions(await refusal(3, "--fault-script", script), 3, "n0");
+Deno.test(
+  "--break-at explains why it cannot pause",
+  needs("TRIES=all"),
+  async (t) => {
+    await using fixture = new Fixture();
+    const refusal = (id: number, ...flags: string[]) =>
+      wording.rejects(t, fixture.find(id, ...flags), {
+        name: "UnusableProgram",
+      });
+    assertMentions(await refusal(9999), 9999);
+    await refusal(idOf(1, "echo_ok"));
+    const script = join(fixture.folder.path, "faults.jsonl");
+    Deno.writeTextFileSync(script, '{"at":0,"do":"drop","message":3}');
+    assertMentions(await refusal(3, "--fault-script", script), 3, "n0");
 
-  const usage = { name: "UsageError" };
-  for (const flags of ["--shrink", "--seeds=2"]) {
-    await wording.throws(t, () => fixture.run("--break-at=2", flags), usage);
-  }
-  await wording.throws(t, () => fixture.run("--inspect-port=0"), usage);
-  for (const host of ["wasi", "process"] as const) {
-    const run = { ...fixture.run("--break-at=2"), program: "node" };
-    await wording.throws(t, () => checkFlags(run, host), usage);
-  }
-  using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  await assert.rejects(
-    prepareDebugging(fixture.run(), 2, taken.addr.port, () => fixture.pool),
-    usage,
-  );
-});
+    const usage = { name: "UsageError" };
+    for (const flags of ["--shrink", "--seeds=2"]) {
+      await wording.throws(t, () => fixture.run("--break-at=2", flags), usage);
+    }
+    await wording.throws(t, () => fixture.run("--inspect-port=0"), usage);
+    for (const host of ["wasi", "process"] as const) {
+      const run = { ...fixture.run("--break-at=2"), program: "node" };
+      await wording.throws(t, () => checkFlags(run, host), usage);
+    }
+    using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    await assert.rejects(
+      prepareDebugging(fixture.run(), 2, taken.addr.port, () => fixture.pool),
+      usage,
+    );
+  },
+);
 
 /** A connection to an inspector. Every message is kept until it is needed. */
 async function attach(url: string) {

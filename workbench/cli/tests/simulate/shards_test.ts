@@ -6,12 +6,14 @@ import { folderWith, splitArguments } from "@glomers/test-support/system";
 import { merge } from "../../commands/merge.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
 import { simulateCommand } from "../../commands/simulate/simulate.ts";
+import { sized } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
 const flags =
   `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts ` +
-  "--node-count 3 --rate 20 --time-limit 5 --p-loss 0.05 --seeds 24 --seed m";
+  "--node-count 3 --rate 20 --time-limit 5 --p-loss 0.05 --seed m " +
+  `--seeds ${sized({ quick: 8, full: 24 })}`;
 
 const simulate = (more: string) =>
   printedSearch(() =>

@@ -32,10 +32,10 @@ const runs = [
   { of: "126f4e3e", name: "broadcast", operations: 20, messages: 103 },
 ];
 
-for (const { of, name, operations, messages } of runs) {
+for (const [i, { of, name, operations, messages }] of runs.entries()) {
   Deno.test(
     `released: a run of ${of} renders fully and keeps its verdict, ${name}`,
-    needs(of !== runs[0].of && "TRIES=all"),
+    needs(i > 0 && "TRIES=all"),
     async () => {
       const folder = `${root}tests/released/${of}/${name}`;
       const run = await readStoredRun(folder);
@@ -83,7 +83,7 @@ Deno.test("released: a history truncated by a kill is not treated as complete", 
       /history is truncated: it has \d+ of 21 operations/,
     );
     using desk = new CheckFolder();
-    const { code, err } = await desk.check(folder, "--no-report");
+    const { code, err } = await desk.checkInProcess(folder, "--no-report");
     assert.equal(code, 2);
     assert.match(err, /history is truncated: it has \d+ of 21 operations/);
   } finally {

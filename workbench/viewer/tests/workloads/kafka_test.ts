@@ -6,12 +6,12 @@ import { checkKafka } from "@glomers/checkers/workloads";
 import { forgetsMessages, node } from "@glomers/test-support/nodes";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { simulated } from "@glomers/test-support/runs";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
 const flags = "-w kafka --node-count 2 --concurrency 2n --rate 100 " +
-  "--time-limit 8 --latency 2 --seed broken";
+  `--time-limit ${sized({ quick: 2, full: 8 })} --latency 2 --seed broken`;
 
 const logsFrom = (...events: readonly Event[]) => {
   const operations = history(...events);

@@ -10,6 +10,7 @@ import { checkListAppend, checkRwRegister } from "@glomers/checkers/workloads";
 import { oneRegister, torn } from "@glomers/test-support/nodes";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { simulated } from "@glomers/test-support/runs";
+import { sized } from "@glomers/test-support";
 
 /**
  * Checks a history and returns each anomaly with its edges and its marked
@@ -111,7 +112,8 @@ Deno.test("transactions: a fractured read marks the read that missed a value", (
   });
 });
 
-const flags = "--node-count 3 --concurrency 4n --seed a --time-limit 8";
+const flags = "--node-count 3 --concurrency 4n --seed a " +
+  `--time-limit ${sized({ quick: 3, full: 8 })}`;
 
 for (const workload of ["txn-list-append", "txn-rw-register"]) {
   Deno.test(`transactions: ${workload}: each anomaly of a broken node has reasons and marked micro-operations`, async () => {
