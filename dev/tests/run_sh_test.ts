@@ -507,9 +507,12 @@ Deno.test("run.sh: the script works through a symlink", () =>
     assert.match(out, /^1 deno /);
   }));
 
-Deno.test("run.sh: a clone with CRLF conversion starts, and so do its solutions", () =>
-  withMachine(async (machine) => {
-    const script = `
+Deno.test(
+  "run.sh: a clone with CRLF conversion starts, and so do its solutions",
+  needs("TRIES=all"),
+  () =>
+    withMachine(async (machine) => {
+      const script = `
       git init -q origin
       cd origin
       cp -R "$0/.gitattributes" "$0/run.sh" "$0/echo.ts" "$0/lib" .
@@ -518,10 +521,11 @@ Deno.test("run.sh: a clone with CRLF conversion starts, and so do its solutions"
       git -c core.autocrlf=true clone -q . ../clone
       ../clone/run.sh deno --version
       ../clone/echo.ts`;
-    const shell = command(machine, "/bin/sh", ["-ec", script, ROOT]);
-    const { code, err } = await output(shell);
-    assert.equal(code, 0, err);
-  }));
+      const shell = command(machine, "/bin/sh", ["-ec", script, ROOT]);
+      const { code, err } = await output(shell);
+      assert.equal(code, 0, err);
+    }),
+);
 
 Deno.test(
   "run.sh: compile fails if the executable does not answer init",

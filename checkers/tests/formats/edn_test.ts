@@ -64,7 +64,11 @@ const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     fc.maxSafeInteger(),
     fc.bigInt({ min: 2n ** 60n, max: 2n ** 90n }),
     fc.double({ noInteger: true, noNaN: true, noDefaultInfinity: true }),
-    fc.string({ unit: "binary" }).filter((text) => !text.includes("\0")),
+    fc.string({
+      unit: fc.nat(0x10ffff).map((code) =>
+        String.fromCodePoint(code).toWellFormed()
+      ),
+    }).filter((text) => !text.includes("\0")),
     fc.array(tie("tree")),
     fc.dictionary(fc.stringMatching(/^[a-z][a-z0-9?!*-]*$/), tie("tree"), {
       noNullPrototype: true,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { LONG_RECORD } from "../../formats/format.ts";
 import { readRecords } from "../../formats/read.ts";
-import { needs, triedOf } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const EDN = "\n{:type :invoke, :process 0, :f :write, :value [";
 const JSONL = '\n{"type":"invoke","process":0,"f":"write","value":[';
@@ -55,19 +55,23 @@ Deno.test(
   },
 );
 
-Deno.test("endless: a long record that does end is read in full", async () => {
-  const item = "[it's (".padEnd(500, "x");
-  const value = new Array(Math.ceil(LONG_RECORD / item.length)).fill(item);
-  const items = JSON.stringify(value).slice(1);
-  const files = [
-    `${EDN}${items}}\n`,
-    `${JSONL}${items}}\n`,
-    `${JSONL}${items.replaceAll(",", ",\n")}}\n`,
-    `${CSV}"[${items.replaceAll('"', '""')}"\n`,
-    `${TEXT}${items}\n`,
-  ];
-  for (const file of triedOf(files)) {
-    const { records } = await readRecords(new Blob([file]).stream());
-    assert.deepEqual(records.map((record) => record.value), [value]);
-  }
-});
+Deno.test(
+  "endless: a long record that does end is read in full",
+  needs("TRIES=all"),
+  async () => {
+    const item = "[it's (".padEnd(500, "x");
+    const value = new Array(Math.ceil(LONG_RECORD / item.length)).fill(item);
+    const items = JSON.stringify(value).slice(1);
+    const files = [
+      `${EDN}${items}}\n`,
+      `${JSONL}${items}}\n`,
+      `${JSONL}${items.replaceAll(",", ",\n")}}\n`,
+      `${CSV}"[${items.replaceAll('"', '""')}"\n`,
+      `${TEXT}${items}\n`,
+    ];
+    for (const file of files) {
+      const { records } = await readRecords(new Blob([file]).stream());
+      assert.deepEqual(records.map((record) => record.value), [value]);
+    }
+  },
+);

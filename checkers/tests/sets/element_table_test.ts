@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { ElementTable } from "../../sets/element_table.ts";
+import { tries } from "@glomers/test-support";
 
 Deno.test("element table: behaves like a map for any keys in any order", () => {
   const keys = [0, 1, 2, 3, -0, -1, 0.5, 2 ** 40, NaN, "0", "1", "length"];
@@ -16,5 +17,5 @@ Deno.test("element table: behaves like a map for any keys in any order", () => {
     assert.deepEqual(table.values, [...map.values()]);
     for (const key of keys) assert.equal(table.get(key), map.get(key));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  fc.assert(property, { seed: 1, numRuns: tries(1000) });
 });

@@ -8,7 +8,7 @@ import { checkLongFork } from "../../workloads/long_fork.ts";
 import { anomalyTypes } from "../../result.ts";
 import { checkG2, checkSequential } from "../../workloads/g2_and_sequential.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -90,7 +90,7 @@ Deno.test("long-fork: a fork is found exactly if two reads are incomparable", ()
       ));
       assert.equal(valid, !isFork);
     }),
-    { numRuns: 1000 },
+    { numRuns: tries(1000) },
   );
 });
 

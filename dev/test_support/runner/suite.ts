@@ -14,11 +14,12 @@ import { runInGroup } from "./process_group.ts";
 import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
 import { explainIgnored, UNMET_FILE_VARIABLE } from "./ignored.ts";
+import { sized } from "../tries.ts";
 
 const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
 
 /** More threads than there are cores, because many tests spend time waiting. */
-const THREADS = navigator.hardwareConcurrency + 2;
+const THREADS = navigator.hardwareConcurrency + sized({ quick: 1, full: 2 });
 
 /** The flags of `deno test` whose output is printed as it is. */
 const OWN_FORMAT =
@@ -34,8 +35,14 @@ const INTERRUPTED = "The run was interrupted.";
  * A history lives as long as its run, so a small heap would keep copying it. The
  * other cores run tests of their own, so they cannot help with a collection.
  */
-const HEAP_FLAG = "--v8-flags=--min-semi-space-size=32," +
-  "--initial-old-space-size=256,--single-threaded-gc";
+const HEAP_FLAGS = [
+  "--min-semi-space-size=32",
+  "--initial-old-space-size=256",
+  "--single-threaded-gc",
+];
+
+/** The quick tests end before V8's slowest compiler pays off. */
+const COMPILER_FLAGS = sized({ quick: ["--no-turbofan"], full: [] });
 
 export interface Suite {
   /** The test files that share threads. */
@@ -103,7 +110,7 @@ const testCommand = (args: readonly string[]): string[] => [
   "--no-check",
   "--allow-all",
   "--parallel",
-  HEAP_FLAG,
+  `--v8-flags=${[...HEAP_FLAGS, ...COMPILER_FLAGS].join()}`,
   "--quiet",
   ...args,
 ];

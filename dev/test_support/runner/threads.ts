@@ -12,7 +12,7 @@ import { sized } from "../tries.ts";
  * optimizing the same code, so the groups are large unless their tests are slow.
  */
 const SHARE = sized({
-  quick: { pages: 40, checkers: 64, others: 80 },
+  quick: { pages: 40, checkers: 80, others: 120 },
   full: { pages: 5, checkers: 16, others: 32 },
 });
 

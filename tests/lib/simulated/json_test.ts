@@ -6,6 +6,7 @@ import { parse, stringify } from "@glomers/maelstrom/basics";
 import { ErrorCode, json } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { accepted, receive, refused } from "../../support/numbers.ts";
+import { tries } from "@glomers/test-support";
 
 /**
  * Compares two JSON numbers by integer arithmetic, as an independent oracle.
@@ -50,7 +51,7 @@ Deno.test("json: a number is refused exactly if its decimal value would change",
       assert.equal(json.test(value), isPreserved);
       if (isPreserved) assert.ok(isEqual(stringify(value), number));
     }),
-    { numRuns: 5000, seed: 1 },
+    { numRuns: tries(5000), seed: 1 },
   );
 });
 

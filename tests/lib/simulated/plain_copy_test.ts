@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { parseJson } from "@glomers/common";
 import { parseExact, plainCopy, stringify } from "@glomers/maelstrom/basics";
+import { tries } from "@glomers/test-support";
 
 /** Returns every object and array in a value, including the value itself. */
 function objectsIn(value: unknown): object[] {
@@ -32,6 +33,6 @@ Deno.test("plain copy: a copy equals the parsed JSON text and shares no object",
     const originals = new Set(objectsIn(value));
     assert.ok(objectsIn(copy).every((object) => !originals.has(object)));
   });
-  fc.assert(property, { numRuns: 2000, seed: 1 });
+  fc.assert(property, { numRuns: tries(2000), seed: 1 });
   assert.ok(copies > 200);
 });

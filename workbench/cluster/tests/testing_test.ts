@@ -9,7 +9,7 @@ import {
   workloads,
 } from "@glomers/maelstrom";
 import { TestCluster } from "../run/testing.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -130,15 +130,19 @@ Deno.test("testing: a log line or a node that cannot start fails the test", asyn
   assertMentions(await wording.rejects(t, wrong.ready()), "--second");
 });
 
-Deno.test("testing: an endless exchange of messages at one instant fails the test", async (t) => {
-  const ball = message("ball", {});
-  const cluster = new TestCluster((node) => {
-    node.on(ball, (_, { src }) => node.send(src, ball()));
-  }, { nodes: 2 });
-  await cluster.ready();
-  cluster.send("n0", "n1", ball());
-  await wording.rejects(t, cluster.pass(1));
-});
+Deno.test(
+  "testing: an endless exchange of messages at one instant fails the test",
+  needs("TRIES=all"),
+  async (t) => {
+    const ball = message("ball", {});
+    const cluster = new TestCluster((node) => {
+      node.on(ball, (_, { src }) => node.send(src, ball()));
+    }, { nodes: 2 });
+    await cluster.ready();
+    cluster.send("n0", "n1", ball());
+    await wording.rejects(t, cluster.pass(1));
+  },
+);
 
 Deno.test("test cluster: call refuses a plain object and names the alternative", async (t) => {
   const cluster = new TestCluster(() => {}, { nodes: 1 });

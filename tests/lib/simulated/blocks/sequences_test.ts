@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { type Run, Sequences, versionVector } from "@glomers/maelstrom";
+import { tries } from "@glomers/test-support";
 
 const sequences = (...runs: Run<string>[]) => {
   const replica = new Sequences<string>();
@@ -87,5 +88,5 @@ Deno.test("sequences: ranges behave like sets of numbers, however large the numb
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  fc.assert(property, { seed: 1, numRuns: tries(1000) });
 });

@@ -6,7 +6,7 @@ import { compose, type RunResults } from "../../run/compose.ts";
 import { type Op, type OpType } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
 import { bandsOf } from "@glomers/viewer/playback";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -129,25 +129,31 @@ Deno.test("compose: each client's network ID is found from its first request", (
   assert.deepEqual(services, []);
 });
 
-Deno.test("compose: matching clients stays fast when every operation has its own client", () => {
-  const recording = new Recording();
-  const numbers = [...Array(20_000).keys()];
-  for (const id of numbers) {
-    const fields = { src: `c${id}`, dest: `n${id % 2}`, text: "{}" };
-    recording.add({ type: "send", time: id, id, ...fields });
-  }
-  const begun = process.threadCpuUsage();
-  const { clients } = composeRun({
-    messages: recording.messages(),
-    history: history(...numbers.map((i) => [i, i, "invoke", "read"] as const)),
-  });
-  const took = process.threadCpuUsage(begun).user / 1000;
-  assert.deepEqual(
-    clients.map(({ ids }) => ids[0]),
-    numbers.map((i) => `c${i}`),
-  );
-  assert.ok(took < 10_000, `${took} ms of CPU time`);
-});
+Deno.test(
+  "compose: matching clients stays fast when every operation has its own client",
+  needs("TRIES=all"),
+  () => {
+    const recording = new Recording();
+    const numbers = [...Array(20_000).keys()];
+    for (const id of numbers) {
+      const fields = { src: `c${id}`, dest: `n${id % 2}`, text: "{}" };
+      recording.add({ type: "send", time: id, id, ...fields });
+    }
+    const begun = process.threadCpuUsage();
+    const { clients } = composeRun({
+      messages: recording.messages(),
+      history: history(
+        ...numbers.map((i) => [i, i, "invoke", "read"] as const),
+      ),
+    });
+    const took = process.threadCpuUsage(begun).user / 1000;
+    assert.deepEqual(
+      clients.map(({ ids }) => ids[0]),
+      numbers.map((i) => `c${i}`),
+    );
+    assert.ok(took < 10_000, `${took} ms of CPU time`);
+  },
+);
 
 Deno.test("compose: faults have start and end times, and a partition's label lists its sides", async (t) => {
   const sides = { n0: ["n1", "n2"], n1: ["n0"], n2: ["n0"] };

@@ -3,6 +3,7 @@ import fc from "@glomers/test-support/fast-check";
 import { Random } from "@glomers/common/random";
 import { rulesOf } from "../../disk/file_systems.ts";
 import { SimulatedFile } from "../../disk/simulated_file.ts";
+import { tries } from "@glomers/test-support";
 
 /** An arbitrary write, resize or sync. */
 const anyAction = fc.oneof(
@@ -46,7 +47,7 @@ Deno.test("simulated file: a power failure keeps the synced state and a prefix o
       assert.ok(possible.some((content) => `${content}` === found), found);
       assert.equal(file.unsynced, 0);
     }),
-    { numRuns: 1000 },
+    { numRuns: tries(1000) },
   );
 });
 

@@ -22,19 +22,23 @@ async function run(program: Program | Behavior, flags: string) {
   return { valid, finding: explanation.join("\n"), history, logged };
 }
 
-Deno.test("log limit: it ends a program that logs in an endless loop", async () => {
-  const line = "x".repeat(MIB);
-  const { valid, finding, logged } = await run((node) => {
-    node.serve("echo", {
-      echo: () => {
-        for (;;) node.log(line);
-      },
-    });
-  }, "--node-count 3 --time-limit 1");
-  assert.equal(valid, false);
-  assertMentions(finding, "256 MiB");
-  assert.ok(logged < 270 * MIB, `${logged} characters`);
-});
+Deno.test(
+  "log limit: it ends a program that logs in an endless loop",
+  needs("TRIES=all"),
+  async () => {
+    const line = "x".repeat(MIB);
+    const { valid, finding, logged } = await run((node) => {
+      node.serve("echo", {
+        echo: () => {
+          for (;;) node.log(line);
+        },
+      });
+    }, "--node-count 3 --time-limit 1");
+    assert.equal(valid, false);
+    assertMentions(finding, "256 MiB");
+    assert.ok(logged < 270 * MIB, `${logged} characters`);
+  },
+);
 
 Deno.test(
   "log limit: it grows with the length of a run",

@@ -5,7 +5,7 @@ import { simulate } from "@glomers/cluster/run";
 import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
-import { sized } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 const note = message("note", {});
 const FLAGS =
@@ -131,27 +131,32 @@ function recovering(onOldState: (time: number) => void): Program {
   };
 }
 
-Deno.test("focus: a chain answers a second recovery with the first, and then isolates a node", async () => {
-  let exposures = 0;
-  const jobs = jobsWith(
-    "chain",
-    "--nemesis kill,partition --p-duplicate 0.1",
-    70,
-  );
-  for (const { run, faultPlan } of jobs) {
-    const times: number[] = [];
-    const program = recovering((time) => times.push(time));
-    const { adversary } = await simulate(run, program, { faultPlan });
-    const hasStep = (kind: FaultStep["do"], from: number, to: number) =>
-      adversary?.steps.some((step) =>
-        step.do === kind && from < step.at && step.at < to
-      );
-    exposures += times.filter((time) =>
-      hasStep("start", time - 1, time) && hasStep("cut", time + 0.1, time + 100)
-    ).length;
-  }
-  assert.ok(exposures >= 4, `${exposures} exposures`);
-});
+Deno.test(
+  "focus: a chain answers a second recovery with the first, and then isolates a node",
+  needs("TRIES=all"),
+  async () => {
+    let exposures = 0;
+    const jobs = jobsWith(
+      "chain",
+      "--nemesis kill,partition --p-duplicate 0.1",
+      70,
+    );
+    for (const { run, faultPlan } of jobs) {
+      const times: number[] = [];
+      const program = recovering((time) => times.push(time));
+      const { adversary } = await simulate(run, program, { faultPlan });
+      const hasStep = (kind: FaultStep["do"], from: number, to: number) =>
+        adversary?.steps.some((step) =>
+          step.do === kind && from < step.at && step.at < to
+        );
+      exposures += times.filter((time) =>
+        hasStep("start", time - 1, time) &&
+        hasStep("cut", time + 0.1, time + 100)
+      ).length;
+    }
+    assert.ok(exposures >= 4, `${exposures} exposures`);
+  },
+);
 
 for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
   Deno.test(`focus: a chain under ${claims} replays, and holds no message twice`, async () => {

@@ -7,6 +7,7 @@ import {
   parseVariation,
 } from "../../fuzz/variations.ts";
 import fc from "@glomers/test-support/fast-check";
+import { tries } from "@glomers/test-support";
 
 function draws(text: string): string[] {
   const random = new Random("vary");
@@ -91,7 +92,7 @@ Deno.test("vary: any text is rejected or survives formatting and parsing", () =>
       assert.deepEqual(parseVariation(formatVariation(variation)), variation);
       accepted++;
     }),
-    { numRuns: 2000 },
+    { numRuns: tries(2000) },
   );
   assert.ok(accepted > 0, "every text was rejected");
 });

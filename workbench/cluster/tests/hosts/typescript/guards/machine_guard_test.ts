@@ -8,7 +8,7 @@ import {
   ProgramRunner,
   runProgram,
 } from "@glomers/test-support/guarded-program";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -298,26 +298,30 @@ Deno.test("machine guard: time zone and language are the same on every machine",
   }
 });
 
-Deno.test("machine guard: a search prints the error once and exits with 2", async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(file, places["a handler"]("fetch('data:,')"));
-    const flags = `-w echo --program ${file} --time-limit 2 --seeds 20`;
-    const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        ...LOCK_FLAGS,
-        "-A",
-        "glomers.ts",
-        "simulate",
-        ...flags.split(" "),
-      ],
-      cwd: root,
-    }).output();
-    const text = new TextDecoder().decode(stderr);
-    assert.equal(code, 2, text);
-    assert.equal(text.match(/node\.send\(\)/g)?.length, 1, text);
-  } finally {
-    await Deno.remove(file);
-  }
-});
+Deno.test(
+  "machine guard: a search prints the error once and exits with 2",
+  needs("TRIES=all"),
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      await Deno.writeTextFile(file, places["a handler"]("fetch('data:,')"));
+      const flags = `-w echo --program ${file} --time-limit 2 --seeds 20`;
+      const { code, stderr } = await new Deno.Command(Deno.execPath(), {
+        args: [
+          "run",
+          ...LOCK_FLAGS,
+          "-A",
+          "glomers.ts",
+          "simulate",
+          ...flags.split(" "),
+        ],
+        cwd: root,
+      }).output();
+      const text = new TextDecoder().decode(stderr);
+      assert.equal(code, 2, text);
+      assert.equal(text.match(/node\.send\(\)/g)?.length, 1, text);
+    } finally {
+      await Deno.remove(file);
+    }
+  },
+);
