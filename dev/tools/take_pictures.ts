@@ -96,7 +96,8 @@ async function captureExercise(): Promise<void> {
   await using site = new Site();
   await using shown = await open(browser, site.address("#exercise/3c"));
   const { page } = shown;
-  await page.setViewportSize(SIZE);
+  // This page is full of text, so a taller picture would exceed MAX_BYTES.
+  await page.setViewportSize({ ...SIZE, height: 750 });
   await write(page, wrongAnswer);
   await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.getByText("Smallest failing run").first().waitFor();
