@@ -43,7 +43,15 @@ for (const solution of SOLUTIONS) {
       needs("permissions"),
       () => {
         const tested = new Set(read(file).match(REFERENCE));
-        assert.deepEqual(tested, guaranteesOf(read(`${solution}.ts`)));
+        const stated = guaranteesOf(read(`${solution}.ts`));
+        assert.deepEqual([
+          ...stated.difference(tested).values().map((name) =>
+            `Put "// Guarantee: ${name}" above its test.`
+          ),
+          ...tested.difference(stated).values().map((name) =>
+            `The header has no guarantee "${name}".`
+          ),
+        ], []);
       },
     );
   }

@@ -12,7 +12,7 @@ const SLOW_TESTS = `\
 Ignored: the slow tests, most of which use browsers, compilers, packages, earlier
   releases or long searches. Random searches tried a fixed sample of their cases.
   The full suite takes almost an hour on two cores, so it is left to CI.
-  To run it, or one folder of it: TRIES=all ./run.sh test [FOLDER]`;
+  To run it, or a part of it: TRIES=all ./run.sh test [FILE OR FOLDER]`;
 
 /** Returns what was left out, why, and how to run it. */
 export function explainIgnored(unmetFile: string): string[] {
