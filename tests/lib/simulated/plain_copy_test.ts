@@ -34,5 +34,5 @@ Deno.test("plain copy: a copy equals the parsed JSON text and shares no object",
     assert.ok(objectsIn(copy).every((object) => !originals.has(object)));
   });
   fc.assert(property, { numRuns: tries(2000), seed: 1 });
-  assert.ok(copies > 200);
+  assert.ok(copies > tries(200));
 });
