@@ -22,9 +22,9 @@ import { findProjectRoot } from "../project/find_project.ts";
 
 const COLUMNS = 80;
 
-const WITHOUT_ARGUMENTS =
-  "Without arguments, ./run.sh runs every challenge, and ./run.sh test checks the\n" +
-  "  formatting, lint and types of this project and runs its tests.";
+const BARE_TEST =
+  "In a clone, test without arguments checks the formatting, lint and types of\n" +
+  "  this project, and runs all but its slow tests.";
 
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {
@@ -86,7 +86,7 @@ function shortOverview(table: CommandTable): string {
     "",
     ...formatStages("Challenges:", isChallenge),
     ...formatStages("Only in a project:", (id) => !isChallenge(id)),
-    ...IS_PACKAGE || isInProject ? [] : [WITHOUT_ARGUMENTS],
+    ...isInProject ? [] : [BARE_TEST],
     "help COMMAND describes a command, and help --all lists every command.",
   ].join("\n");
 }

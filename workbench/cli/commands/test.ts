@@ -108,7 +108,7 @@ const syntax: Command = {
   flagGroups: runFlagGroups,
   description: "Starts a cluster of processes, sends it requests, injects " +
     "faults and checks the replies. Accepts the flags of `maelstrom test`. " +
-    "In a clone, `./run.sh test` alone runs the project's own checks and tests.",
+    "In a clone, `test` without arguments runs the project's own checks and tests.",
   flags: { ...maelstromFlags, ...additionalFlags },
   hidden: jepsenFlags,
   takesNodeArguments: true,
