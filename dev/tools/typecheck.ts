@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { DenoGraph } from "@glomers/bundles";
+import { type DenoGraph, runDeno } from "@glomers/bundles";
 import { arch, platform } from "node:process";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import config from "../../deno.json" with { type: "json" };
@@ -55,14 +55,8 @@ const BROWSER_OPTIONS = {
 /** Deno treats a package without declarations as `any`. */
 const UNTYPED_PACKAGES = 'declare module "@pkgjs/parseargs";';
 
-const outputOfDeno = (...args: string[]): string =>
-  execFileSync(Deno.execPath(), args, {
-    encoding: "utf8",
-    maxBuffer: Infinity,
-  });
-
 const graphOf = (...args: string[]): DenoGraph =>
-  JSON.parse(outputOfDeno("info", "--quiet", "--json", ...args));
+  JSON.parse(runDeno(["info", "--json", ...args], { root: "." }));
 
 /** Links the project's files and the packages of the graphs into a folder. */
 function linkInto(folder: string, graphs: readonly DenoGraph[]): void {
@@ -118,34 +112,37 @@ function check(files: readonly string[], folder: string): boolean {
   const globals = write(
     "deno_globals.d.ts",
     // The output already contains Deno's libraries, which the compiler lacks.
-    outputOfDeno("types").replaceAll(
+    runDeno(["types"], { root: "." }).replaceAll(
       /^\/\/\/ <reference lib="(deno|node).*/gm,
       "",
     ) + UNTYPED_PACKAGES,
   );
   const groups = Map.groupBy(files, (file) => BROWSER_CODE.test(file));
-  return groups.entries().every(([hasDom, group], i) => {
+  const paths = pathsOf(graph);
+  const [{ localPath: compiler }] = Object.values(
+    graphOf("--no-config", COMPILER).npmPackages,
+  );
+  const results = [...groups].map(([hasDom, group], i) => {
     const compilerOptions = {
       ...DENO_OPTIONS,
       ...config.compilerOptions,
       ...hasDom && BROWSER_OPTIONS,
-      paths: pathsOf(graph),
+      paths,
     };
     const project = JSON.stringify({
       files: [globals, ...group],
       compilerOptions,
     });
-    return compile(write(`tsconfig.${i}.json`, project));
+    return compile(compiler, write(`tsconfig.${i}.json`, project));
   });
+  return !results.includes(false);
 }
 
-function compile(project: string): boolean {
-  const [{ localPath }] = Object.values(
-    graphOf("--no-config", COMPILER).npmPackages,
-  );
+/** @param compiler the folder of the compiler's package */
+function compile(compiler: string, project: string): boolean {
   // Several threads would each check the shared types again.
   const flags = ["--project", project, "--singleThreaded"];
-  const { status, error } = spawnSync(join(localPath, "lib/tsc"), flags, {
+  const { status, error } = spawnSync(join(compiler, "lib/tsc"), flags, {
     cwd: dirname(project),
     env: { ...Deno.env.toObject(), GOGC: "400" },
     stdio: "inherit",
