@@ -56,7 +56,8 @@ export function assertFileText(
     return;
   }
   const place = fileURLToPath(file);
-  const advice = "Run `deno task snapshots TEST_FILE` and review the diff.";
+  const advice =
+    "Run `deno task snapshots` on this test file, and review the diff.";
   if (stored === undefined) {
     assert.fail(`${place} does not exist. ${advice}\n${text}`);
   }

@@ -10,41 +10,45 @@ import { runCommandLine } from "@glomers/cli";
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
 import { divert } from "@glomers/terminal";
-import { printed } from "../runs/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Runs a command in this process, and returns its exit code and stdout. */
-export async function captured(
-  run: () => Promise<number> | number,
-): Promise<{ code: number; text: string }> {
-  const { error } = console;
-  console.error = () => {}; // --json sends progress messages here
-  try {
-    return await printed(run);
-  } finally {
-    console.error = error;
-    divert("stdout");
-  }
+type Run = () => Promise<number> | number;
+
+/** The exit code, stdout and stderr of a command. */
+interface Outcome {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
 }
 
-/**
- * Runs a command line in this process, and returns its exit code, stdout and
- * stderr. Threads share their working directory, so paths must be absolute.
- */
-export async function glomers(
-  ...words: readonly string[]
-): Promise<{ code: number; out: string; err: string }> {
+async function outcomeOf(run: Run): Promise<Outcome> {
   const { log, error } = console;
   const output = { out: "", err: "" };
   console.log = (...values) => output.out += `${format(...values)}\n`;
   console.error = (...values) => output.err += `${format(...values)}\n`;
   try {
-    return { code: await runCommandLine(words), ...output };
+    return { code: await run(), ...output };
   } finally {
     Object.assign(console, { log, error });
     divert("stdout");
   }
+}
+
+/** Runs a command in this process, and returns its exit code and stdout. */
+export async function captured(
+  run: Run,
+): Promise<{ code: number; text: string }> {
+  const { code, out } = await outcomeOf(run);
+  return { code, text: out.replace(/\n$/, "") };
+}
+
+/**
+ * Runs a command line in this process. Threads share their working directory, so
+ * paths must be absolute.
+ */
+export function glomers(...words: readonly string[]): Promise<Outcome> {
+  return outcomeOf(() => runCommandLine(words));
 }
 
 /**

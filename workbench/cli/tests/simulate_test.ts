@@ -127,32 +127,28 @@ Deno.test(
   "simulate: a nondeterministic program is reported",
   needs("TRIES=all"),
   async () => {
-    const file = await Deno.makeTempFile({ suffix: ".ts" });
-    try {
-      await Deno.writeTextFile(
-        file,
+    using folder = folderWith({
+      "node.ts":
         `Array.calls ??= 0; // the runs of a process share the built-in classes
       export default (node) => node.serve("echo", {
         echo: ({ echo }) => ({ type: "echo_ok", echo: ++Array.calls > 50 || echo }),
       });`,
-      );
-      const flags = `-w echo --program ${file} --node-count 1 --rate 10 ` +
-        "--time-limit 2 --seed base";
-      const { code, out } = await inProcesses(`${flags} --seeds 40`);
-      assert.equal(code, 1, out);
-      assert.ok(out.includes(NOT_DETERMINISTIC), out);
+    });
+    const file = `${folder.path}/node.ts`;
+    const flags = `-w echo --program ${file} --node-count 1 --rate 10 ` +
+      "--time-limit 2 --seed base";
+    const { code, out } = await inProcesses(`${flags} --seeds 40`);
+    assert.equal(code, 1, out);
+    assert.ok(out.includes(NOT_DETERMINISTIC), out);
 
-      const right = await simulate(`${flags} --seeds 1`);
-      assert.ok(!right.out.includes(NOT_DETERMINISTIC));
-      const wrong = await simulate(
-        `${flags}/1 --journal-hash 0123456789abcdef`,
-      );
-      assert.equal(wrong.code, 1, wrong.out);
-      assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
-      await removeStore(wrong.out);
-    } finally {
-      await Deno.remove(file);
-    }
+    const right = await simulate(`${flags} --seeds 1`);
+    assert.ok(!right.out.includes(NOT_DETERMINISTIC));
+    const wrong = await simulate(
+      `${flags}/1 --journal-hash 0123456789abcdef`,
+    );
+    assert.equal(wrong.code, 1, wrong.out);
+    assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
+    await removeStore(wrong.out);
   },
 );
 
@@ -268,19 +264,15 @@ Deno.test(
   "simulate: a program that cannot be loaded is reported once, with exit code 2",
   needs("TRIES=all"),
   async () => {
-    const file = await Deno.makeTempFile({ suffix: ".ts" });
-    try {
-      await Deno.writeTextFile(file, "import '../nowhere.ts';");
-      const { code, err } = await inProcesses(
-        `-w echo --program ${file} --seeds 20`,
-      );
-      assert.equal(code, 2, err);
-      assert.equal(err.match(/"\S*\/nowhere\.ts"/g)?.length, 1, err);
-      assert.match(err, /line 1: cannot import .*no such file/);
-      assert.doesNotMatch(err, /seed_worker/); // no internal stack trace
-    } finally {
-      await Deno.remove(file);
-    }
+    using folder = folderWith({ "node.ts": "import '../nowhere.ts';" });
+    const file = `${folder.path}/node.ts`;
+    const { code, err } = await inProcesses(
+      `-w echo --program ${file} --seeds 20`,
+    );
+    assert.equal(code, 2, err);
+    assert.equal(err.match(/"\S*\/nowhere\.ts"/g)?.length, 1, err);
+    assert.match(err, /line 1: cannot import .*no such file/);
+    assert.doesNotMatch(err, /seed_worker/); // no internal stack trace
     await assert.rejects(simulate("-w echo --program ecko.ts --seeds 2"), {
       name: "RunError",
       message: /--program.*\/ecko\.ts/,
@@ -292,47 +284,37 @@ Deno.test(
   "simulate: a program's console output is shown in a replay but not in a search",
   needs("TRIES=all"),
   async () => {
-    const file = await Deno.makeTempFile({ suffix: ".ts" });
-    try {
-      const text = await Deno.readTextFile(
-        `${root}dev/test_support/nodes/forgetful.ts`,
-      );
-      await Deno.writeTextFile(
-        file,
-        text.replaceAll("../../../lib/", `file://${root}lib/`)
-          .replace(
-            "messages.push",
-            'console.error("here I am"); messages.push',
-          ),
-      );
-      const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
-      const replay = await inProcesses(`${flags} --seed print --json`);
-      assert.match(replay.err, /here I am/);
-      const { results: store } = JSON.parse(replay.out);
-      await Deno.remove(store, { recursive: true });
-      const many = await inProcesses(`${flags} --seeds 3`);
-      assert.doesNotMatch(many.err, /here I/);
-    } finally {
-      await Deno.remove(file);
-    }
+    const text = await Deno.readTextFile(
+      `${root}dev/test_support/nodes/forgetful.ts`,
+    );
+    using folder = folderWith({
+      "node.ts": text.replaceAll("../../../lib/", `file://${root}lib/`)
+        .replace(
+          "messages.push",
+          'console.error("here I am"); messages.push',
+        ),
+    });
+    const file = `${folder.path}/node.ts`;
+    const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
+    const replay = await inProcesses(`${flags} --seed print --json`);
+    assert.match(replay.err, /here I am/);
+    const { results: store } = JSON.parse(replay.out);
+    await Deno.remove(store, { recursive: true });
+    const many = await inProcesses(`${flags} --seeds 3`);
+    assert.doesNotMatch(many.err, /here I/);
   },
 );
 
 Deno.test("simulate: a program that throws fails its seeds with the error", async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(
-      file,
-      "export default () => { throw new Error('not today'); };",
-    );
-    const { code, out } = await simulate(
-      `-w echo --program ${file} --seeds 3`,
-    );
-    assert.equal(code, 1, out);
-    assert.match(out, /not today/);
-  } finally {
-    await Deno.remove(file);
-  }
+  using folder = folderWith({
+    "node.ts": "export default () => { throw new Error('not today'); };",
+  });
+  const file = `${folder.path}/node.ts`;
+  const { code, out } = await simulate(
+    `-w echo --program ${file} --seeds 3`,
+  );
+  assert.equal(code, 1, out);
+  assert.match(out, /not today/);
 });
 
 Deno.test("simulate: a program has no permissions, and the error names the denied access", async (t) => {
@@ -441,20 +423,16 @@ Deno.test(
   "simulate: a program that never ends fails its seed",
   needs("TRIES=all"),
   async () => {
-    const file = await Deno.makeTempFile({ suffix: ".ts" });
-    try {
-      await Deno.writeTextFile(
-        file,
+    using folder = folderWith({
+      "node.ts":
         "export default (node) => { node.onInit(() => { for (;;); }); };",
-      );
-      const { code, out } = await inProcesses(
-        `-w echo --program ${file} --seeds 1 --seed-timeout 1`,
-      );
-      assert.equal(code, 1, out);
-      assertMentions(out, "timeout", "1 s", "in the loop at");
-    } finally {
-      await Deno.remove(file);
-    }
+    });
+    const file = `${folder.path}/node.ts`;
+    const { code, out } = await inProcesses(
+      `-w echo --program ${file} --seeds 1 --seed-timeout 1`,
+    );
+    assert.equal(code, 1, out);
+    assertMentions(out, "timeout", "1 s", "in the loop at");
   },
 );
 
@@ -462,25 +440,20 @@ Deno.test({
   name: "simulate: a message storm is diagnosed",
   ...needs("TRIES=all"),
 }, async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    await Deno.writeTextFile(
-      file,
-      `import { message } from "${root}lib/maelstrom.ts";
+  using folder = folderWith({
+    "node.ts": `import { message } from "${root}lib/maelstrom.ts";
       export default (node) => {
         const more = () => node.send(node.id, { type: "more" });
         node.onInit(more);
         node.on(message("more", {}), more);
       };`,
-    );
-    const { out } = await inProcesses(
-      `-w echo --program ${file} --latency 0.1 --time-limit 9999 --seeds 1 ` +
-        "--seed-timeout 1",
-    );
-    assert.match(out, /reached [\d.]+ s of virtual time.*\n.*a message storm/);
-  } finally {
-    await Deno.remove(file);
-  }
+  });
+  const file = `${folder.path}/node.ts`;
+  const { out } = await inProcesses(
+    `-w echo --program ${file} --latency 0.1 --time-limit 9999 --seeds 1 ` +
+      "--seed-timeout 1",
+  );
+  assert.match(out, /reached [\d.]+ s of virtual time.*\n.*a message storm/);
 });
 
 Deno.test(
