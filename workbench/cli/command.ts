@@ -16,6 +16,7 @@ import {
   listenForInterruption,
   uninterrupted,
 } from "./terminal/interruption.ts";
+import { exitWithLaunchers } from "./terminal/launchers.ts";
 import { guardOutput } from "@glomers/terminal/streams";
 import { warn } from "@glomers/terminal";
 import { invocation } from "./dispatch/invocation.ts";
@@ -61,7 +62,8 @@ export async function runToExit(select: () => Job): Promise<never> {
     callAs(invocation);
     const job = select();
     name = job.name;
-    if (!job.needsNoCleanup) interruption = listenForInterruption();
+    if (job.needsNoCleanup) exitWithLaunchers();
+    else interruption = listenForInterruption();
     const code = await job.perform(interruption.signal);
     if (interruption.signal.aborted) Deno.exit(interruption.exitCode());
     Deno.exit(

@@ -311,7 +311,10 @@ const made = {
   exit: (code?: number) => process.exit(code),
   cwd: () => process.cwd(),
   execPath: () => process.execPath,
-  env: { get: (name: string) => process.env[name] },
+  env: {
+    get: (name: string) => process.env[name],
+    delete: (name: string) => void delete process.env[name],
+  },
   stdin: { read: readStdin },
   stdout: {
     writeSync: withErrors((bytes: Uint8Array) => writeSync(1, bytes)),
