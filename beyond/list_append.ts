@@ -344,6 +344,44 @@ interface Link {
   received(count: number): void;
 }
 
+/**
+ * Creates a link that sends units to a peer in order, one batch at a time. It
+ * resends each batch until it is acknowledged, so a lost message delays all
+ * later units.
+ */
+function linkTo(node: Node, peer: string, interval: number): Link {
+  const unacknowledged = new Queue<Unit>();
+  let first = 0;
+  let isThrottled = false;
+  const sender = new SelectiveRepeat<"batch">(node, {
+    max: MAX_GAP,
+    transmit() {
+      const units = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
+      node.send(peer, news({ by: node.incarnation, first, units }));
+    },
+  });
+  const send = () => {
+    if (unacknowledged.first && !isThrottled) sender.send(["batch"]);
+  };
+  return {
+    enqueue(unit) {
+      unacknowledged.push(unit);
+      send();
+    },
+    received(count) {
+      if (count <= first) return; // This acknowledgment is a duplicate.
+      unacknowledged.drop(count - first);
+      first = count;
+      sender.acknowledge("batch");
+      isThrottled = true;
+      node.after(interval, () => {
+        isThrottled = false;
+        send();
+      });
+    },
+  };
+}
+
 const compare = ([a, x]: Stamp, [b, y]: Stamp): number =>
   a - b || (x < y ? -1 : Number(x > y));
 
@@ -371,6 +409,67 @@ const splitWrites = {
 type AvailableModel = keyof typeof splitWrites;
 
 /**
+ * Adds appends to their lists in stamp order. An append must wait until every
+ * peer has sent a unit with a later time, because only then is it certain that
+ * no earlier append can still arrive (Lamport, "Time, Clocks, and the Ordering
+ * of Events", 1978). Lists are therefore stale during a partition, but never in
+ * the wrong order.
+ */
+class AppendOrder {
+  readonly #node: Node;
+  readonly #state: State;
+  readonly #revealed: Revealed;
+  /** The Lamport timestamp of the last unit applied from each node. */
+  readonly #latest = new Map<string, number>();
+  /** The time of the latest known append, whether or not it is visible yet. */
+  #newest = -1;
+
+  constructor(node: Node, state: State, revealed: Revealed) {
+    this.#node = node;
+    this.#state = state;
+    this.#revealed = revealed;
+  }
+
+  add(append: PendingAppend): void {
+    const [time, origin] = append.stamp;
+    queueOf(this.#state.pending, origin).push(append);
+    this.#newest = Math.max(this.#newest, time);
+  }
+
+  /** Whether a node has yet to send a unit that is later than every append. */
+  isWaitingFor(id: string): boolean {
+    return this.#timeOf(id) <= this.#newest;
+  }
+
+  /** Records a node's time, and applies the appends whose order is final. */
+  advance(src: string, time: number): void {
+    this.#latest.set(src, time);
+    const horizon = Math.min(...this.#node.peers.map((id) => this.#timeOf(id)));
+    for (let next = this.#oldest(); next; next = this.#oldest()) {
+      const { stamp, op } = next;
+      if (stamp[0] >= horizon) return;
+      queueOf(this.#state.pending, stamp[1]).drop();
+      this.#state.apply(op);
+      this.#revealed.came?.(op, this.#state.peek(nameOf(op)));
+    }
+  }
+
+  #timeOf(id: string): number {
+    return this.#latest.get(id) ?? 0;
+  }
+
+  /** Returns the pending append with the lowest stamp. */
+  #oldest(): PendingAppend | undefined {
+    let oldest: PendingAppend | undefined;
+    for (const { first } of this.#state.pending.values()) {
+      if (first === undefined) continue;
+      if (!oldest || compare(first.stamp, oldest.stamp) < 0) oldest = first;
+    }
+    return oldest;
+  }
+}
+
+/**
  * Implements the totally available models. Concurrent writes to a register are
  * resolved by last-writer-wins on Lamport time.
  */
@@ -394,6 +493,7 @@ function createAvailableRunner(
    * origin.
    */
   const waiting = new Map<string, Queue<{ src: string; unit: Unit }>>();
+  const appends = new AppendOrder(node, state, revealed);
 
   function run(txn: Op[]): Op[] {
     const result = execute(txn, state, false);
@@ -409,14 +509,12 @@ function createAvailableRunner(
 
   function applyUnit(src: string, by: string, [when, , writes]: Unit): void {
     time = Math.max(time, when);
-    latest.set(src, when);
     visible.set(by, (visible.get(by) ?? 0) + 1);
     for (const op of writes) {
       const stamp: Stamp = [when, by];
       const last = stamps.get(nameOf(op)) ?? [0, ""];
       if (isAppend(op)) {
-        queueOf(state.pending, by).push({ stamp, op });
-        newest = Math.max(newest, when);
+        appends.add({ stamp, op });
       } else if (compare(last, stamp) <= 0) {
         stamps.set(nameOf(op), stamp);
         state.apply(op);
@@ -431,7 +529,7 @@ function createAvailableRunner(
         revealed.came(op, state.peek(name), version);
       }
     }
-    settle();
+    appends.advance(src, when);
   }
 
   // -------------------------------------------------------------------- links
@@ -443,44 +541,6 @@ function createAvailableRunner(
     const unit: Unit = [time, after, writes];
     applyUnit(node.id, node.incarnation, unit);
     for (const link of links.values()) link.enqueue(unit);
-  }
-
-  /**
-   * Creates a link that sends units to a peer in order, one batch at a time. It
-   * resends each batch until it is acknowledged, so a lost message delays all
-   * later units.
-   */
-  function linkTo(peer: string): Link {
-    const unacknowledged = new Queue<Unit>();
-    let first = 0;
-    let isThrottled = false;
-    const sender = new SelectiveRepeat<"batch">(node, {
-      max: MAX_GAP,
-      transmit() {
-        const units = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
-        node.send(peer, news({ by: node.incarnation, first, units }));
-      },
-    });
-    const send = () => {
-      if (unacknowledged.first && !isThrottled) sender.send(["batch"]);
-    };
-    return {
-      enqueue(unit) {
-        unacknowledged.push(unit);
-        send();
-      },
-      received(count) {
-        if (count <= first) return; // This acknowledgment is a duplicate.
-        unacknowledged.drop(count - first);
-        first = count;
-        sender.acknowledge("batch");
-        isThrottled = true;
-        node.after(interval, () => {
-          isThrottled = false;
-          send();
-        });
-      },
-    };
   }
 
   node.on(received, ({ by, count }, { src }) => {
@@ -522,45 +582,12 @@ function createAvailableRunner(
     }
   }
 
-  // -------------------------------------------------------------------- lists
-
-  /** The Lamport timestamp of the last unit applied from each node. */
-  const latest = new Map<string, number>();
-  /** The time of the latest known append, whether or not it is visible yet. */
-  let newest = -1;
-
-  /** Returns the pending append with the lowest stamp. */
-  function oldestPending(): PendingAppend | undefined {
-    let oldest: PendingAppend | undefined;
-    for (const { first } of state.pending.values()) {
-      if (first === undefined) continue;
-      if (!oldest || compare(first.stamp, oldest.stamp) < 0) oldest = first;
-    }
-    return oldest;
-  }
-
-  /**
-   * Adds pending appends to their lists in stamp order. An append must wait
-   * until every peer has sent a unit with a later time, because only then is it
-   * certain that no earlier append can still arrive (Lamport, "Time, Clocks,
-   * and the Ordering of Events", 1978). Lists are therefore stale during a
-   * partition, but never in the wrong order.
-   */
-  function settle(): void {
-    const horizon = Math.min(...node.peers.map((id) => latest.get(id) ?? 0));
-    for (let next = oldestPending(); next; next = oldestPending()) {
-      const { stamp, op } = next;
-      if (stamp[0] >= horizon) return;
-      queueOf(state.pending, stamp[1]).drop();
-      state.apply(op);
-      revealed.came?.(op, state.peek(nameOf(op)));
-    }
-  }
-
   node.onInit(() => {
-    for (const peer of node.peers) links.set(peer, linkTo(peer));
+    for (const peer of node.peers) {
+      links.set(peer, linkTo(node, peer, interval));
+    }
     node.every(interval, () => {
-      if ((latest.get(node.id) ?? 0) > newest) return;
+      if (!appends.isWaitingFor(node.id)) return;
       time++;
       publish([]); // An empty unit lets peers apply their pending appends.
     });
