@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { readManifest } from "../../package/manifest.ts";
 import { codeOf } from "@glomers/test-support/system";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { needs, sized } from "@glomers/test-support";
+import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const path = (file: string) => fileURLToPath(new URL(file, root));
@@ -232,7 +232,6 @@ Deno.test(
         "--config",
         path("deno.json"),
         all,
-        ...sized({ quick: ["--no-check"], full: [] }),
       );
       assert.ok(success, text);
     } finally {

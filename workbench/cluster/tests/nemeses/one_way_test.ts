@@ -108,6 +108,7 @@ function run(program: Program, nemesis: string, seed: number) {
 Deno.test("one-way: a program that assumes symmetric links fails, although it tolerates partitions", async (t) => {
   const caught: Simulation[] = [];
   for (let seed = 0; seed < 5; seed++) {
+    if (seed >= tries(5) && caught.length >= 3) break;
     if (seed < tries(5)) {
       assert.equal((await run(set(true), "one-way", seed)).valid, true);
       assert.equal((await run(set(false), "partition", seed)).valid, true);

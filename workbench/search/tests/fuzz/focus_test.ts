@@ -35,15 +35,16 @@ async function assertReplays(
   assert.deepEqual([...replay.journal.lines()], [...live.journal.lines()]);
 }
 
+type Offsets = Partial<Record<FaultStep["do"], number[]>>;
+
 /**
  * Runs nodes that periodically send a message and then sync. Returns the times
- * from each message to each step of a kind, and checks that the steps replay.
+ * from each message to each step, by kind, and checks that the steps replay.
  */
 async function offsetsOf(
-  kind: FaultStep["do"],
   jobs: readonly FuzzJob[],
-): Promise<number[]> {
-  const offsets: number[] = [];
+): Promise<Offsets> {
+  const offsets: Offsets = {};
   for (const { run, faultPlan } of jobs) {
     const sent: number[] = [];
     const program = (node: Node): void => {
@@ -61,8 +62,8 @@ async function offsetsOf(
     };
     const live = await simulate(run, program, { faultPlan, keepJournal: true });
     const steps = live.adversary?.steps ?? [];
-    for (const { at } of steps.filter((step) => step.do === kind)) {
-      offsets.push(...sent.map((time) => at - time));
+    for (const { at, do: kind } of steps) {
+      (offsets[kind] ??= []).push(...sent.map((time) => at - time));
     }
     await assertReplays(run, program, live);
   }
@@ -76,8 +77,7 @@ const countBetween = (
 ): number => values.filter((value) => low < value && value < high).length;
 
 Deno.test("focus: a node restarts just after it has sent a peer a message with unsynced data", async () => {
-  const offsets = await offsetsOf(
-    "start",
+  const { start: offsets = [] } = await offsetsOf(
     jobsWith("unsynced", "--disk --nemesis kill"),
   );
   assert.ok(countBetween(offsets, 0, 0.2) >= 20);
@@ -85,8 +85,9 @@ Deno.test("focus: a node restarts just after it has sent a peer a message with u
 
 Deno.test("focus: a test of durability combines such restarts with partitions", async () => {
   const jobs = jobsWith("durability", "--disk --nemesis kill,partition");
+  const offsets = await offsetsOf(jobs);
   for (const kind of ["start", "cut"] as const) {
-    assert.ok(countBetween(await offsetsOf(kind, jobs), 0, 0.2) >= 20, kind);
+    assert.ok(countBetween(offsets[kind] ?? [], 0, 0.2) >= 20, kind);
   }
 });
 
