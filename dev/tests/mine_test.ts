@@ -26,8 +26,6 @@ const TYPECHECK = [
 const copied = [
   "deno.json",
   "deno.lock",
-  "dev/tools/lint_programs.ts",
-  "dev/tools/lint_style.ts",
   ...config.workspace.map((folder) => `${folder}/deno.json`),
 ];
 const folders = ["lib", "beyond", "examples", "tests/lib/blocks"];

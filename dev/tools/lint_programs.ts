@@ -18,7 +18,7 @@ const isSharedModule = (path: string): boolean =>
  * Returns the path by which a program imports the library, or `undefined` if
  * the file is not a program.
  */
-function libraryOf(filename: string): string | undefined {
+export function libraryOf(filename: string): string | undefined {
   const path = resolve(filename);
   if (path === resolve(ROOT, "glomers.ts")) return undefined;
   if (dirname(path) === ROOT) return "./lib/maelstrom.ts";

@@ -4,6 +4,9 @@
  * @module
  */
 
+/** Matches all code that spreads a literal, so other code need not be parsed. */
+export const POSSIBLE_LITERAL_SPREAD = /\.\.\.\s*[[{(</]/;
+
 type Spread = Deno.lint.SpreadElement | Deno.lint.JSXSpreadAttribute;
 
 /** Removes `as`, `satisfies` and `!`, which have no effect at run time. */

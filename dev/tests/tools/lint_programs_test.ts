@@ -50,7 +50,6 @@ Deno.test("lint: the rules apply to lesson programs, but not to lesson definitio
   const program = "lessons/broadcast/1_tell_all.ts";
   const rules = (source: string) => lint(source, program);
   assert.deepEqual(rules("Date.now();"), ["programs/through-node"]);
-  assert.deepEqual(rules("Date.now();"), ["programs/through-node"]);
   assert.deepEqual(rules('import "../lesson.ts";'), ["programs/library-only"]);
   assert.deepEqual(rules('import "../../lib/maelstrom.ts";'), []);
   assert.deepEqual(lint('import "../x.ts";', "lessons/echo/lesson.ts"), []);
