@@ -131,6 +131,7 @@ const disks = [
   { commit: "f77e98e1", lastWrite: 0 },
   { commit: "abb4aac6", lastWrite: 0 },
   { commit: "126f4e3e", lastWrite: 2 },
+  { commit: "a860d343", lastWrite: 0 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

@@ -19,6 +19,7 @@ export const RELEASES: readonly string[] = [
   "f77e98e1",
   "abb4aac6",
   "126f4e3e",
+  "a860d343",
 ];
 
 /** Returns the text of a file, whose path is relative to the project's root. */

@@ -30,6 +30,8 @@ const runs = [
   { of: "abb4aac6", name: "broadcast", operations: 13, messages: 75 },
   { of: "126f4e3e", name: "lin-kv", operations: 44, messages: 290 },
   { of: "126f4e3e", name: "broadcast", operations: 20, messages: 103 },
+  { of: "a860d343", name: "lin-kv", operations: 50, messages: 346 },
+  { of: "a860d343", name: "broadcast", operations: 18, messages: 101 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
