@@ -50,9 +50,19 @@ const encoder = new TextEncoder();
  */
 const workingDirectory = Deno.cwd();
 
+let storeFolder = (): string => resolve(Deno.cwd(), "store");
+
+/**
+ * Stores this thread's runs elsewhere. Tests cannot change the working directory
+ * instead, because their threads share it.
+ */
+export function redirectStore(folder: () => string): void {
+  storeFolder = folder;
+}
+
 /** Creates `store/` unless it exists, and returns its absolute path. */
 export function makeStoreFolder(): string {
-  const store = resolve(Deno.cwd(), "store");
+  const store = storeFolder();
   if (exists(store)) return store;
   Deno.mkdirSync(store, { recursive: true });
   // Keep the store out of the user's Git repository.
@@ -111,7 +121,7 @@ export class Store {
    * marked as in progress until its results are written or the process exits.
    */
   static make(workload: string): Store {
-    const store = resolve(Deno.cwd(), "store");
+    const store = storeFolder();
     const path = `${store}/${workload}/${newEntryName()}`;
     try {
       if (!exists(store)) makeStoreFolder();
@@ -268,7 +278,7 @@ export class Store {
     if (this.path === "") return;
     this.#release();
     if (exists(this.path)) Deno.removeSync(this.path, { recursive: true });
-    repairLinks(resolve(Deno.cwd(), "store"));
+    repairLinks(storeFolder());
   }
 }
 

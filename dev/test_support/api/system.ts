@@ -1,8 +1,11 @@
 /**
- * Temporary files, processes, toolchains and the output of commands.
+ * Temporary files, processes, toolchains and the output of commands. A thread that
+ * imports this module stores its runs in a temporary folder.
  *
  * @module
  */
+import "../system/temporary_store.ts";
+
 export { compiled, testWithC } from "../system/c_programs.ts";
 export { CheckFolder } from "../system/check_command.ts";
 export {

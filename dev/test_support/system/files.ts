@@ -41,6 +41,13 @@ export function folderWith(
   };
 }
 
+/** Creates a temporary folder that lasts as long as this thread. */
+export function lastingFolder(): string {
+  const folder = folderWith({});
+  addEventListener("unload", () => folder[Symbol.dispose]());
+  return folder.path;
+}
+
 /**
  * Writes a file that can be executed at once. A child that another thread forks
  * meanwhile keeps the file open for writing, which causes "Text file busy". The

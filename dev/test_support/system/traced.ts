@@ -11,6 +11,7 @@ import { quoted } from "@glomers/flags";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Tool } from "./requirements.ts";
+import { lastingFolder } from "./files.ts";
 
 export type RuntimeName = "Python" | "Node.js" | "Rust" | "Go" | "Java";
 
@@ -85,11 +86,7 @@ const executables = new Map<Runtime, string>();
 function executableOf(runtime: Runtime): string {
   const built = executables.get(runtime);
   if (built !== undefined) return built;
-  const folder = Deno.makeTempDirSync({ prefix: "traced-node-" });
-  addEventListener(
-    "unload",
-    () => Deno.removeSync(folder, { recursive: true }),
-  );
+  const folder = lastingFolder();
   const executable = join(folder, "node");
   runtime.build(executable, folder);
   executables.set(runtime, executable);

@@ -19,6 +19,7 @@ export { formatMaelstromEnding } from "../results_edn.ts";
 export {
   makeStoreFolder,
   newEntryName,
+  redirectStore,
   removeRuns,
   Store,
   StoredFile,

@@ -7,6 +7,7 @@ import {
 } from "../../../hosts/executables/executable.ts";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
+import "@glomers/test-support/system"; // for its temporary store
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
