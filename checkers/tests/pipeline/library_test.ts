@@ -90,20 +90,17 @@ Deno.test("library: a custom model is checked for linearizability", async (t) =>
   );
 });
 
-Deno.test("library: a search that reaches its limits is not reported as valid", () => {
-  const read = history(["write", 1, 1], ["read", null, 0]);
-  const limits = { configurations: 1, bytes: 1000 };
-  const many = read.concat(
-    Array.from({ length: 10 }, (_, i): Op => ({
-      index: 4 + i,
-      time: 4 + i,
-      process: 10 + i,
-      type: "invoke",
-      f: "write",
-      value: 100 + i,
-    })),
-  );
-  assert.notEqual(check(many, register, { limits }).valid, true);
+Deno.test("library: a search that reaches either limit has an unknown verdict", () => {
+  // Only a search through the orders of the concurrent writes refutes the read.
+  const writes = Array.from({ length: 10 }, (_, i) => ["write", i, i] as const);
+  const concurrent = history(...writes, ["read", null, -1])
+    .toSorted((a, b) => a.type.localeCompare(b.type))
+    .map((op, index) => ({ ...op, index, time: index }));
+  assert.equal(check(concurrent, register).valid, false);
+  for (const limit of [{ configurations: 10 }, { bytes: 1000 }]) {
+    const limits = { configurations: 1e9, bytes: 1e9, ...limit };
+    assert.equal(check(concurrent, register, { limits }).valid, "unknown");
+  }
 });
 
 Deno.test("library: without real time, transactions are checked against a session model with a note", async (t) => {

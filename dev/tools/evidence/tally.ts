@@ -54,6 +54,12 @@ export function emptyTally(): Tally {
   };
 }
 
+/** Returns the tally of a run that lacks the expected outcome. */
+export function failedTally(title: string, ...lines: string[]): Tally {
+  const failures = [[`# ${title}`, ...lines].join("\n  ")];
+  return { ...emptyTally(), runs: 1, failures };
+}
+
 export function addTally(total: Tally, part: Tally): void {
   total.runs += part.runs;
   total.findings += part.findings;
@@ -79,29 +85,31 @@ export async function verifyRun(
   const outcome = await subject.run(seed, faults);
   const run = { program: "node.ts", ...outcome.options };
   const runner = sequentialRunner(await subject.load());
-  const verdict = outcome.result.valid === false &&
-    await runner.run({ run, want: "events" });
-  const { explanation } = verdict
-    ? await explainFailure({ run, verdict }, NO_REPLAYS, {
-      isMinimal: false,
-      record: () => Promise.resolve(verdict),
-    })
-    : {};
-  return verifyExplained(
-    `${subject.name} --seed ${seed} ${faults}`,
-    outcome,
-    explanation,
-  );
+  const title = `${subject.name} --seed ${seed} ${faults}`;
+  if (outcome.result.valid !== false) return verifyExplained(title, outcome);
+  const verdict = await runner.run({ run, want: "events" });
+  if (verdict.events === undefined) {
+    // The run exceeds the limit of a recording, so it has only findings.
+    return tallyOf(title, findingsIn(outcome), verifyOutcome(outcome));
+  }
+  const { explanation } = await explainFailure({ run, verdict }, NO_REPLAYS, {
+    isMinimal: false,
+    record: () => Promise.resolve(verdict),
+  });
+  return verifyExplained(title, outcome, explanation);
 }
 
-/** Verifies the findings of a run, and its explanation if it has one. */
+/** Verifies the findings of a run, and the explanation that a failure must have. */
 export function verifyExplained(
   title: string,
   outcome: CompletedRun,
-  explanation: Explanation | undefined,
+  explanation?: Explanation,
 ): Tally {
   const { history, events } = outcome;
   const findings = findingsIn(outcome);
+  if (outcome.result.valid === false && !explanation?.timeline.length) {
+    return failedTally(title, "The failure has no path.");
+  }
   if (explanation === undefined) {
     return tallyOf(title, findings, verifyOutcome(outcome));
   }

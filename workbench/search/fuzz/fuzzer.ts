@@ -49,11 +49,13 @@ export const isFailure = ({ valid, wasTooLong }: Verdict): boolean =>
  * The runs depend only on the search space and its seed.
  *
  * @param mayStart returns whether the run with a given number may start
+ * @param skipTo the number of the run with which to go on after the measuring runs
  */
 export async function* fuzz(
   space: SearchSpace,
   runner: Pick<SeedRunner, "size" | "run">,
   mayStart: (number: number) => boolean,
+  skipTo: number = 1,
 ): AsyncGenerator<FuzzResult> {
   const measuringRuns = space.base.isExecutable
     ? TRACED_MEASURING_RUNS
@@ -87,6 +89,7 @@ export async function* fuzz(
     yield { number: ++number, job, verdict };
   }
   if (number < measuringRuns) return;
+  number = Math.max(number, skipTo - 1);
   for await (
     const [job, verdict] of inOrder(jobs(number + 1, Infinity), run, ahead)
   ) {
