@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { type Run, type VersionVector } from "@glomers/maelstrom";
 import { Cluster } from "./support/cluster.ts";
-import { sized } from "./support/sizes.ts";
+import { listed, sized } from "./support/sizes.ts";
 
 /** The time within which all nodes converge after the last fault, in ms. */
 const RECOVERY = 10_000;
@@ -77,7 +77,7 @@ const sides = [
 ];
 
 for (
-  const { nodes, fanOut, side } of sized({ quick: sides.slice(3), full: sides })
+  const { nodes, fanOut, side } of listed({ quick: sides.slice(3), all: sides })
 ) {
   Deno.test(`broadcast: values spread within ${side} of ${nodes} nodes with fan-out ${fanOut}`, async () => {
     for (const maxWait of ["0", "115", "1300"]) {
@@ -100,7 +100,7 @@ for (
 
 const BACKLOG = sized({ quick: 2000, full: 12_000 });
 
-for (const latency of sized({ quick: [10], full: [10, 500] })) {
+for (const latency of listed({ quick: [10], all: [10, 500] })) {
   for (const [role, restarted] of [["follower", "n2"], ["root", "n0"]]) {
     Deno.test(
       `broadcast: a restarted ${role} receives each value about once at latency ${latency}`,
@@ -166,9 +166,9 @@ const RESTART_WINDOW = 2000;
 for (const restarted of ["n0", "n2"]) {
   Deno.test(`broadcast: with --durable, ${restarted} reads all values within two seconds of a restart`, async () => {
     for (
-      const downtime of sized({
+      const downtime of listed({
         quick: [0, 5000],
-        full: [0, 300, 700, 1200, 5000],
+        all: [0, 300, 700, 1200, 5000],
       })
     ) {
       for (const count of [10, 1000]) {
@@ -219,9 +219,9 @@ Deno.test("broadcast: a node catches up in time if its source dies during a tran
 });
 
 for (
-  const maxWait of sized({
+  const maxWait of listed({
     quick: [0, 115, 600, 601, 3000],
-    full: [0, 115, 230, 500, 600, 601, 1300, 3000],
+    all: [0, 115, 230, 500, 600, 601, 1300, 3000],
   })
 ) {
   Deno.test(`broadcast: no value waits longer than --max-wait ${maxWait}`, async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { type Cluster } from "./support/cluster.ts";
 import { burst, type Network, onDrawnNetworks } from "./support/networks.ts";
-import { sized } from "./support/sizes.ts";
+import { listed } from "./support/sizes.ts";
 
 /** Flags that select each way in which values travel. */
 const MODES = [[], ["--max-wait=0"], ["--max-wait=1000"], ["--fan-out=1"]];
@@ -80,7 +80,7 @@ function keepOnePath({ ids, random }: Cluster, network: Network): void {
 
 // Guarantee: Delivery
 Deno.test("broadcast: every acknowledged value reaches every node and appears once in a read", async () => {
-  for (const args of sized({ quick: [[]], full: MODES })) {
+  for (const args of listed({ quick: [[]], all: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args, reorders: true };
     await onDrawnNetworks(broadcast, options, async (cluster, network) => {
       const clients = new Clients(cluster);
@@ -131,7 +131,7 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
 
 // Guarantee: Kills
 Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
-  for (const args of sized({ quick: [[]], full: MODES })) {
+  for (const args of listed({ quick: [[]], all: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args };
     await onDrawnNetworks(broadcast, options, async (cluster, network) => {
       const clients = new Clients(cluster);

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { Cluster } from "./support/cluster.ts";
-import { sized } from "./support/sizes.ts";
+import { listed } from "./support/sizes.ts";
 
-const SIZES = sized({ quick: [20], full: [2, 5, 25, 100] });
+const SIZES = listed({ quick: [20], all: [2, 5, 25, 100] });
 
 /** Broadcasts a value at each of some nodes, two seconds apart. */
 async function broadcastAt(cluster: Cluster, ...ids: string[]): Promise<void> {

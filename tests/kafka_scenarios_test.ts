@@ -4,7 +4,7 @@ import { type Body } from "@glomers/maelstrom";
 import { stringify } from "@glomers/maelstrom/basics";
 import { Cluster } from "./support/cluster.ts";
 import { Revealed } from "./support/revealed.ts";
-import { sized } from "./support/sizes.ts";
+import { listed } from "./support/sizes.ts";
 
 const LATENCY = 10;
 
@@ -67,7 +67,7 @@ async function restart(
   return longest;
 }
 
-for (const slots of sized({ quick: [300], full: [100, 3000] })) {
+for (const slots of listed({ quick: [300], all: [100, 3000] })) {
   Deno.test(`kafka: a restart with ${slots} slots takes 7 round trips, 50 at 5% loss and 150 at 20%`, async () => {
     const cluster = new Cluster(kafka, { nodes: 3, latency: LATENCY });
     await cluster.ready();

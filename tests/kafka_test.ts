@@ -3,7 +3,7 @@ import kafka from "../kafka.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
 import { ALL_FAULTS, clustersOf, underFaults } from "./support/faults.ts";
 import { assertAllServed } from "./support/kafka_load.ts";
-import { sized } from "./support/sizes.ts";
+import { listed } from "./support/sizes.ts";
 
 type Entry = [offset: number, message: string];
 
@@ -238,7 +238,7 @@ Deno.test("kafka: a node lists the old committed offset until the commit reaches
 Deno.test("kafka: the busy side of a partition does not starve the other side", async () => {
   const cases = [
     { nodes: 2, latency: 20, gap: 30 },
-    { nodes: sized({ quick: 3, full: 10 }), latency: 100, gap: 80 },
+    { nodes: listed({ quick: 3, all: 10 }), latency: 100, gap: 80 },
   ];
   for (const { gap, ...options } of cases) {
     const cluster = new Cluster(kafka, options);
@@ -254,9 +254,9 @@ Deno.test("kafka: a distant node is served beside an owner that fills many slots
   cluster.latencyOf = (...ends) => ends.includes("n1") ? 100 : 1;
   await cluster.pass(3000);
   cluster.partition(["n0"], ["n1"]);
-  const load = sized({
+  const load = listed({
     quick: { gap: 10, duration: 1000 },
-    full: { gap: 2, duration: 10_000 },
+    all: { gap: 2, duration: 10_000 },
   });
   await assertAllServed(cluster, { busy: "n0", ...load });
 });

@@ -5,7 +5,7 @@ import {
   Cluster,
   type ClusterOptions,
 } from "./support/cluster.ts";
-import { sized } from "./support/sizes.ts";
+import { searchSeeds, sized } from "./support/sizes.ts";
 import { operations, reads } from "./support/transactions.ts";
 
 class Database extends Cluster {
@@ -80,7 +80,7 @@ Deno.test("txn: a request that arrives before init_ok sees the restored state", 
 });
 
 Deno.test("txn: two nodes that restart together do not recover only from each other", async () => {
-  for (let seed = 0; seed < sized({ quick: 3, full: 100 }); seed++) {
+  for (const seed of searchSeeds(sized({ quick: 3, full: 100 }))) {
     const cluster = await database(3, { seed, latency: 20 });
     cluster.run("n0", "w x 1");
     await cluster.pass(1000);
@@ -150,7 +150,7 @@ Deno.test("txn: writes from before a kill do not override later writes", async (
 });
 
 Deno.test("txn: a late message from a previous incarnation does not undo a write", async () => {
-  for (let seed = 0; seed < sized({ quick: 3, full: 100 }); seed++) {
+  for (const seed of searchSeeds(sized({ quick: 3, full: 100 }))) {
     const cluster = await database(2, {
       seed,
       latency: 200,
@@ -242,7 +242,7 @@ Deno.test("txn: a write is sent once and not returned, and idle nodes send littl
 });
 
 Deno.test("txn: nodes converge even if half of all messages are lost", async () => {
-  for (let seed = 0; seed < sized({ quick: 3, full: 100 }); seed++) {
+  for (const seed of searchSeeds(sized({ quick: 3, full: 100 }))) {
     const cluster = await database(3, {
       seed,
       latency: 20,

@@ -101,7 +101,7 @@ Deno.test("a common factor of the adds does not multiply the sums", () => {
 
 Deno.test(
   "the time limit ends a quadratic pass, and keeps what it has found",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const checkLate = (model: string, events: Event[]): CheckResult =>
       withTimeLimit(

@@ -5,19 +5,8 @@
  * @module
  */
 import fc from "fast-check";
+import { PROPERTY_SEED } from "@glomers/solutions/sizes";
 
-const VARIABLE = "PROPERTY_SEED";
-
-// A test that runs without permissions may not read the environment.
-const { state } = Deno.permissions.querySync({
-  name: "env",
-  variable: VARIABLE,
-});
-const text = state === "granted" ? Deno.env.get(VARIABLE) : undefined;
-const seed = Number(text ?? 1);
-if (!Number.isSafeInteger(seed)) {
-  throw new RangeError(`${VARIABLE} must be an integer, got "${text}"`);
-}
-fc.configureGlobal({ seed });
+fc.configureGlobal({ seed: PROPERTY_SEED });
 
 export default fc;

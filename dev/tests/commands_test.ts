@@ -182,7 +182,7 @@ Deno.test("commands: the value of --maelstrom is optional, and arguments after -
 
 Deno.test(
   "commands: a usage error goes to stderr and exits with 2",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const messages: string[] = [];
     for (

@@ -164,7 +164,7 @@ Deno.test("docs: the generated lists of flags and workloads are up to date", asy
 
 Deno.test({
   name: "docs: the protocol's node in Python solves 3b",
-  ...needs("python3", "TRIES=all"),
+  ...needs("python3", "slow"),
 }, async () => {
   const code = read("examples/broadcast.py");
   const bin = await Deno.makeTempFile({ suffix: ".py" });
@@ -273,8 +273,8 @@ for (const block of transcripts) {
   const args = command.split(" ").slice(2);
   Deno.test({
     name: `docs: the testing guide quotes the output of ${args.join(" ")}`,
-    ...args[0] === "fuzz" && needs("TRIES=all"),
-    ...args.includes("--bin") && needs("linux-x64", "python3", "TRIES=all"),
+    ...args[0] === "fuzz" && needs("slow"),
+    ...args.includes("--bin") && needs("linux-x64", "python3", "slow"),
   }, async () => {
     const cwd = await Deno.makeTempDir();
     await Deno.mkdir(`${cwd}/mine`);
@@ -332,7 +332,7 @@ Deno.test("docs: the example of write skew prints the output below it", async ()
 
 Deno.test(
   "docs: the lin_kv command is valid, and fails with --wipe-on-kill",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const command = commandsOn("docs/beyond.md")
       .find((words) => words.includes("--disk"));

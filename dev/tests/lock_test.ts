@@ -23,7 +23,7 @@ Deno.test("lock file: every task that loads the tools uses it", () => {
 
 Deno.test(
   "lock file: run.sh refuses to start the tools if it is out of date",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     await using project = await ProjectCopy.create();
     const script = `${project.folder}/run.sh`;

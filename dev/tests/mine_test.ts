@@ -79,7 +79,7 @@ async function withProject(
 
 Deno.test(
   "mine/: a file is checked and tested when it is named explicitly",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withProject(async (deno) => {
       const tested = await deno("test", "--no-check", "mine/right_test.ts");
@@ -96,7 +96,7 @@ Deno.test(
 
 Deno.test(
   "mine/: the project's own checks ignore the folder",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withProject(async (deno) => {
       for (
@@ -123,7 +123,7 @@ for (
 ) {
   Deno.test(
     `typecheck: an error in ${file} is reported`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       withProject(async (deno) => {
         const { success, text } = await deno(...TYPECHECK);

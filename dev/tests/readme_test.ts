@@ -49,7 +49,7 @@ for (const { script, lesson } of solutions) {
   if (!lesson.endsWith(".ts")) continue;
   Deno.test(
     `README: ${lesson} passes fly.io's tests`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       const program: Program = (await import(`${root}${lesson}`)).default;
       for (const challenge of challenges) {

@@ -99,7 +99,7 @@ const runSh = (
 
 Deno.test(
   "run.sh: an unknown argument prints one sentence and exits with 2",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const messages: string[] = [];
@@ -121,7 +121,7 @@ Deno.test(
 
 Deno.test(
   "run.sh: suggested commands use the path by which the script was called",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const run = quoted([join(ROOT, "run.sh")]);
@@ -160,7 +160,7 @@ Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", (
 
 Deno.test(
   "run.sh: --bin tests another program and explains its failure",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const bin = await machine.script("mute", "#!/bin/sh\nexit 7\n");
@@ -180,7 +180,7 @@ Deno.test(
 
 Deno.test(
   "run.sh: a missing temporary folder is not blamed on the node",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const { code, err } = await runSh(machine, ["1"], {
@@ -196,7 +196,7 @@ Deno.test(
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   Deno.test(
     `run.sh: ${signal} leaves no process behind`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       withMachine(async (machine) => {
         const pidFile = join(machine.folder, "pid");
@@ -231,7 +231,7 @@ echo '{:stats {:count 42}, :net {:servers {:msgs-per-op 2.5}},
 
 Deno.test(
   "run.sh: --maelstrom runs the challenge on Maelstrom and prints the same table",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const path = await machine.script("maelstrom", fakeMaelstrom(true));
@@ -263,7 +263,7 @@ Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1",
 
 Deno.test(
   "run.sh: Maelstrom's output is shown if it writes no results",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
@@ -276,7 +276,7 @@ Deno.test(
 
 Deno.test(
   "run.sh: --maelstrom does not mistake glomers for Maelstrom",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const { folder } = machine;
@@ -296,7 +296,7 @@ Deno.test(
 
 Deno.test(
   "run.sh: test runs the named test file, from any folder",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       await machine.script("own_test.ts", 'Deno.test("one", () => {});');
@@ -472,7 +472,7 @@ ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
 
 Deno.test(
   "run.sh: a package that cannot be downloaded gives exit code 2",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       await using registry = Deno.serve({
@@ -509,7 +509,7 @@ Deno.test("run.sh: the script works through a symlink", () =>
 
 Deno.test(
   "run.sh: a clone with CRLF conversion starts, and so do its solutions",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const script = `
@@ -529,7 +529,7 @@ Deno.test(
 
 Deno.test(
   "run.sh: compile fails if the executable does not answer init",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withMachine(async (machine) => {
       const env = { DENORT_BIN: Deno.execPath() };

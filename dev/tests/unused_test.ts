@@ -28,7 +28,7 @@ function check(
 
 Deno.test(
   "unused: an import by a package's name counts as a use",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const { code, output } = check({});
     assert.equal(code, 0, output);
@@ -37,7 +37,7 @@ Deno.test(
 
 Deno.test(
   "unused: a needless export and an unused file fail",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const { code, output } = check({
       "part/mod.ts": "export const needless = 1; export const used = needless;",

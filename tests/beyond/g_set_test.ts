@@ -12,7 +12,7 @@ import {
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { sized, tries } from "@glomers/test-support";
+import { searchSeeds, sized, tries } from "@glomers/test-support";
 import { kindsOf } from "@glomers/cluster";
 
 function run(seed: number, flags: string, program: Program = gSet) {
@@ -32,7 +32,7 @@ const faults = {
 
 for (const [name, flags] of Object.entries(faults)) {
   Deno.test(`g_set: added elements reach every node after ${name}`, async () => {
-    for (let seed = 0; seed < tries(20); seed++) {
+    for (const seed of searchSeeds(tries(20))) {
       const result = await run(
         seed,
         `${network} ${flags} --nemesis-interval 3 --check-sessions`,
@@ -44,7 +44,7 @@ for (const [name, flags] of Object.entries(faults)) {
 }
 
 Deno.test("g_set: a partitioned node still serves its clients", async () => {
-  for (let seed = 0; seed < tries(10); seed++) {
+  for (const seed of searchSeeds(tries(10))) {
     const result = await run(
       seed,
       "--node-count 5 --rate 50 --time-limit 20 --nemesis partition " +
@@ -81,7 +81,7 @@ Deno.test("g_set: merging states gives the same set despite reordering and dupli
       }));
       assert.deepEqual(sets[0], sets[1]);
     }),
-    { numRuns: 50, seed: 1 },
+    { numRuns: 50 },
   );
 });
 

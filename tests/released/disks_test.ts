@@ -138,7 +138,7 @@ for (const [i, { commit, lastWrite }] of disks.entries()) {
   const isOldestOrNewest = i === 0 || i === disks.length - 1;
   Deno.test(
     `released: disks of ${commit} contain the last acknowledged write`,
-    needs("permissions", !isOldestOrNewest && "TRIES=all"),
+    needs("permissions", !isOldestOrNewest && "slow"),
     async () => {
       const folder = await Deno.makeTempDir();
       try {
@@ -164,7 +164,7 @@ for (const [i, { commit, lastWrite }] of disks.entries()) {
 
 Deno.test(
   "released: a disk is read even if its node stalls and drops a request",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     cpSync(`${linKv}/data`, `${folder.path}/data`, { recursive: true });

@@ -125,7 +125,7 @@ for (
 ) {
   Deno.test(
     `released: overridden members are used wherever ${commit} used them`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       using folder = folderWith({});
       const archive = `${folder.path}/lib.tar`;

@@ -1,12 +1,13 @@
 /**
  * Lists the releases, and reads their sources from Git's history. An archive or
- * a shallow clone lacks that history, so read it only with `TRIES=all`.
+ * a shallow clone lacks that history, so read it only in slow tests.
  *
  * @module
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
+import { sized } from "../support/sizes.ts";
 
 /** The commit of each release, oldest first. */
 export const RELEASES: readonly string[] = [
@@ -21,6 +22,15 @@ export const RELEASES: readonly string[] = [
   "126f4e3e",
   "a860d343",
 ];
+
+/**
+ * Returns the releases whose programs are simulated. Without `TRIES=all`, these
+ * are the oldest and the newest, so that a release does not lengthen CI.
+ */
+export function releasesSince(oldest: string): readonly string[] {
+  const all = RELEASES.slice(RELEASES.indexOf(oldest));
+  return sized({ quick: [oldest, ...all.slice(1).slice(-1)], full: all });
+}
 
 /** Returns the text of a file, whose path is relative to the project's root. */
 export const readReleased = (commit: string, path: string): string =>

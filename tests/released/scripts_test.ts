@@ -1,7 +1,7 @@
 /**
  * Checks that programs written for earlier releases run on the current library.
  * The solutions come from Git's history, which an archive or a shallow clone
- * lacks, so their tests run only with `TRIES=all`.
+ * lacks, so the quick run omits their tests.
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -30,7 +30,7 @@ import {
   checkRwRegister,
   quantiles,
 } from "@glomers/cluster/custom";
-import { readReleased, RELEASES } from "./releases.ts";
+import { readReleased, RELEASES, releasesSince } from "./releases.ts";
 import { needs } from "@glomers/test-support";
 
 const weak = "--consistency-models read-uncommitted";
@@ -65,7 +65,7 @@ function readSolution(commit: string, name: string): string {
 
 Deno.test(
   "released: the solutions of every release pass the type check",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const files: Record<string, string> = {};
     for (const [commit, scripts] of Object.entries(released)) {
@@ -83,11 +83,12 @@ Deno.test(
   },
 );
 
-for (const [commit, scripts] of Object.entries(released)) {
-  for (const [name, flags] of Object.entries(scripts)) {
+// The first release has no programs in beyond/.
+for (const commit of [RELEASES[0], ...releasesSince(RELEASES[1])]) {
+  for (const [name, flags] of Object.entries(released[commit])) {
     Deno.test(
       `released: ${name}.ts of ${commit} keeps its guarantees`,
-      needs("TRIES=all"),
+      needs("slow"),
       async () => {
         using folder = folderWith({ "node.ts": readSolution(commit, name) });
         const module: { default: Program } = await import(

@@ -1,5 +1,5 @@
 /**
- * Upgrades a cluster of each program from every release since 1.1.0, one
+ * Upgrades a cluster of each program from the releases since 1.1.0, one
  * node at a time and under load. A configuration that does not tolerate kills
  * cannot be restarted, so it runs both releases side by side instead.
  *
@@ -8,7 +8,7 @@
  * before each restart, so data must also cross between the releases and
  * survive. The chaotic run adds every tolerated fault at random times.
  *
- * The tests require `TRIES=all`. `UPGRADE_SEEDS` sets the number of seeds.
+ * `UPGRADE_SEEDS` sets the number of seeds.
  */
 import assert from "node:assert/strict";
 import { Random } from "@glomers/cluster";
@@ -20,14 +20,14 @@ import {
   importRelease,
   simulateMixed,
 } from "./mixed_cluster.ts";
-import { RELEASES } from "./releases.ts";
+import { releasesSince } from "./releases.ts";
 import { type DataProblem, findDataProblems } from "./upgrade_data.ts";
 import {
   planRollingUpgrade,
   planSideBySide,
   upgradeTime,
 } from "./upgrade_plan.ts";
-import { needs } from "@glomers/test-support";
+import { needs, searchSeeds } from "@glomers/test-support";
 
 const SETTINGS = "--concurrency 2n --nemesis-interval 6 " +
   "--latency 20 --latency-dist exponential --p-loss 0.02 --p-duplicate 0.05 " +
@@ -164,15 +164,15 @@ async function releasedBuild(commit: string, path: string): Promise<Build> {
 /** Release 1.1.0, the oldest from which a running cluster can be upgraded. */
 const OLDEST = "f77e98e1";
 
-for (const commit of RELEASES.slice(RELEASES.indexOf(OLDEST))) {
+for (const commit of releasesSince(OLDEST)) {
   for (const [name, claims] of rows) {
     Deno.test(
       `upgrade: ${name} keeps its guarantees and data with nodes of ${commit}`,
-      needs("TRIES=all"),
+      needs("slow"),
       async () => {
         const from = await releasedBuild(commit, claims.program);
         const to = await importBuild(claims.program);
-        for (let number = 1; number <= seedCount(); number++) {
+        for (const number of searchSeeds(seedCount(), 1)) {
           for (const manner of ["orderly", "chaotic"] as const) {
             const seed = `${commit}/${name}/${manner}/${number}`;
             const problems = await findProblems(claims, {
@@ -192,7 +192,7 @@ for (const commit of RELEASES.slice(RELEASES.indexOf(OLDEST))) {
 
 Deno.test(
   "upgrade: txn.ts from f77e98e1 to abb4aac6 is rejected, because it loses data",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const problems = await findProblems(targets.txn, {
       from: await releasedBuild("f77e98e1", "txn.ts"),

@@ -5,7 +5,13 @@ import { canonicalJson } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";
-import { needs, sized, trials, triedOf } from "@glomers/test-support";
+import {
+  needs,
+  sized,
+  trials,
+  triedOf,
+  triedSeeds,
+} from "@glomers/test-support";
 
 /** Runs the workload on 25 nodes under virtual time. */
 function workload(seed: string, ...flags: string[]) {
@@ -329,7 +335,7 @@ const faults = {
 };
 
 Deno.test("broadcast: --durable loses no value when nodes are killed", async () => {
-  for (const seed of triedOf(["a", "b", "c"])) {
+  for (const seed of triedSeeds(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
       "--node-count",
@@ -358,7 +364,7 @@ Deno.test("broadcast: --durable loses no value when nodes are killed", async () 
 });
 
 Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", async () => {
-  for (const seed of triedOf(["a", "b", "c"])) {
+  for (const seed of triedSeeds(["a", "b", "c"])) {
     const { valid, explanation } = await workload(
       seed,
       "--node-count",
@@ -383,7 +389,7 @@ Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", asy
 });
 
 Deno.test("broadcast: with --durable, a lost reply delays recovery by only a second", async () => {
-  for (const seed of triedOf(["d/1", "d/2", "d/3"])) {
+  for (const seed of triedSeeds(["d/1", "d/2", "d/3"])) {
     const { valid, explanation } = await workload(
       seed,
       "--node-count",
@@ -410,7 +416,7 @@ Deno.test("broadcast: with --durable, a lost reply delays recovery by only a sec
 });
 
 Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", async () => {
-  for (const seed of triedOf(["a", "b", "c", "d", "e", "f"])) {
+  for (const seed of triedSeeds(["a", "b", "c", "d", "e", "f"])) {
     const { valid, explanation } = await workload(
       seed,
       "--node-count",
@@ -442,9 +448,9 @@ Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", a
 for (const [name, flags] of Object.entries(faults)) {
   Deno.test(
     `broadcast: nothing is lost under ${name}`,
-    needs(name !== "all of these" && "TRIES=all"),
+    needs(name !== "all of these" && "slow"),
     async () => {
-      for (const seed of triedOf(["a", "b", "c"])) {
+      for (const seed of triedSeeds(["a", "b", "c"])) {
         const { valid, explanation } = await workload(
           seed,
           ...LIGHTER,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import counter from "../../counter.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
-import { tries } from "@glomers/test-support";
+import { searchSeeds, tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
   const args = ["--program", "-", "--seed", `${seed}`, ...flags.split(" ")];
@@ -14,7 +14,7 @@ const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +
 
 for (const workload of ["g-counter", "pn-counter"]) {
   Deno.test(`counter: ${workload} reads are exact after every fault`, async () => {
-    for (let seed = 0; seed < tries(20); seed++) {
+    for (const seed of searchSeeds(tries(20))) {
       const result = await run(
         seed,
         `-w ${workload} --node-count 3 --rate 100 --time-limit 20 ${FAULTS}`,

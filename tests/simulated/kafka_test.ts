@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
-import { needs, sized, tries } from "@glomers/test-support";
+import { needs, searchSeeds, sized, tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
   const options = parseRun([
@@ -25,7 +25,7 @@ const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +
 
 for (const nodes of [1, 2, 5]) {
   Deno.test(`kafka: no message is lost, moved or duplicated on ${nodes} nodes under all faults`, async () => {
-    for (let seed = 0; seed < tries(10); seed++) {
+    for (const seed of searchSeeds(tries(10))) {
       const result = await run(
         seed,
         `--node-count ${nodes} --rate ${RATE} --time-limit 15 ${FAULTS}`,
@@ -71,7 +71,7 @@ for (
 ) {
   Deno.test(
     `kafka: ${description} does not lose every slot to a busy writer`,
-    needs(flags.includes("partition") && "TRIES=all"),
+    needs(flags.includes("partition") && "slow"),
     async () => {
       const options = parseRun(
         ("-w kafka --program - --node-count 3 --concurrency 8n --time-limit 20 " +
@@ -86,7 +86,7 @@ for (
 
 Deno.test(
   "kafka: at most 4 messages per operation with five nodes under partitions",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const seeds = [2, 3, 4];
     let total = 0;

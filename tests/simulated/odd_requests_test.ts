@@ -527,7 +527,7 @@ for (const { name, workload, program, args = [], warmUp, check } of cases) {
         await cluster.pass(1000);
         await check(cluster);
       }),
-      { numRuns: tries(40), seed: 12 },
+      { numRuns: tries(40) },
     );
   });
 }

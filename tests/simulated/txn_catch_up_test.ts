@@ -103,7 +103,7 @@ async function countCopies(fault: string, options: TestClusterOptions) {
 for (const fault of Object.keys(faults)) {
   Deno.test(
     `txn: after ${fault}, each peer sends at most one copy`,
-    needs(fault !== "a restart" && "TRIES=all"),
+    needs(fault !== "a restart" && "slow"),
     async () => {
       for (const latency of triedOf([500, 100, 1])) {
         const { received, returned } = await countCopies(fault, { latency });
@@ -116,7 +116,7 @@ for (const fault of Object.keys(faults)) {
 
   Deno.test(
     `txn: after ${fault}, reordering causes few extra copies`,
-    needs(fault !== "a partition" && "TRIES=all"),
+    needs(fault !== "a partition" && "slow"),
     async () => {
       const { received } = await countCopies(fault, {
         latency: 500,

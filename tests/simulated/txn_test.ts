@@ -9,7 +9,7 @@ import {
   TestCluster,
   type TestClusterOptions,
 } from "@glomers/cluster/testing";
-import { sized, tries } from "@glomers/test-support";
+import { searchSeeds, sized, tries } from "@glomers/test-support";
 import { operations, reads } from "../support/transactions.ts";
 
 class Database extends TestCluster {
@@ -33,7 +33,7 @@ async function database(
 const CONVERGENCE = 1500;
 
 Deno.test("txn: nodes converge soon after the last fault of any kind", async () => {
-  for (let seed = 0; seed < tries(30); seed++) {
+  for (const seed of searchSeeds(tries(30))) {
     const random = new Random(`convergence ${seed}`);
     const size = 2 + random.integer(6);
     const cluster = await database(size, {
@@ -95,7 +95,7 @@ for (
   ]
 ) {
   Deno.test(`txn: ${models} under ${nemesis}, loss, duplication, reordering`, async () => {
-    for (let seed = 0; seed < tries(5); seed++) {
+    for (const seed of searchSeeds(tries(5))) {
       const result = await simulate(
         parseRun([
           "-w",

@@ -6,7 +6,7 @@
  */
 import { type Program } from "@glomers/maelstrom";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
-import { sized } from "./sizes.ts";
+import { searchSeeds, sized } from "./sizes.ts";
 
 const SERVICES: readonly string[] = ["lin-kv", "seq-kv", "lin-tso"];
 
@@ -119,7 +119,7 @@ export async function onDrawnNetworks(
   { seeds, maxLatency = 100, ...options }: DrawOptions,
   test: (cluster: Cluster, network: Network) => Promise<void>,
 ): Promise<void> {
-  for (let seed = 1; seed <= sized(seeds); seed++) {
+  for (const seed of searchSeeds(sized(seeds), 1)) {
     const nodes = 2 + seed % 4;
     const cluster = new Cluster(program, { nodes, seed, ...options });
     try {

@@ -59,7 +59,7 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
         reads.length === 0 ? "unknown" : hasValidOrder(reads),
       );
     }),
-    { seed: 7, numRuns: tries(2000) },
+    { numRuns: tries(2000) },
   );
   assert.deepEqual(seen, new Set([true, false, "unknown"]));
 });

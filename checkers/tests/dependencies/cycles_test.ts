@@ -137,7 +137,7 @@ Deno.test("cycles: a path of 100,000 transactions does not overflow the stack", 
 
 Deno.test(
   "cycles: an abandoned search makes the verdict unknown only for models that depend on it",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     // The search must follow the chain from every `b` to learn that it reaches no
     // `a`.

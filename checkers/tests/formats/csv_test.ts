@@ -144,7 +144,7 @@ Deno.test("csv: any JSON value in a cell is read unchanged", async () => {
         );
       },
     ),
-    { seed: 1, numRuns: tries(200) },
+    { numRuns: tries(200) },
   );
 });
 

@@ -4,7 +4,7 @@ import { EdnReader } from "../../formats/edn.ts";
 import { EdnScanner } from "../../formats/edn_scanner.ts";
 import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
-import { tries } from "@glomers/test-support";
+import { searchSeed, tries } from "@glomers/test-support";
 
 const ORDINARY = [
   "{:index 12, :time 4889788400, :type :ok, :process 0, :f :cas, :value [5 [1 -1]]}",
@@ -51,7 +51,7 @@ Deno.test("the EDN scanner reads ordinary events, but no part of one", () => {
 });
 
 Deno.test("the EDN scanner agrees with the general reader on damaged events", () => {
-  const random = new Random("edn scanner");
+  const random = new Random(searchSeed("edn scanner"));
   const count = tries(20_000);
   let accepted = 0;
   for (let i = 0; i < count; i++) {

@@ -37,7 +37,7 @@ const READER = `
 
 Deno.test(
   "endless: a record is refused by line, within a small heap",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const flags = [...LOCK_FLAGS, "--v8-flags=--max-old-space-size=750"];
     for (const input of CASES.map((parts) => JSON.stringify(parts))) {
@@ -57,7 +57,7 @@ Deno.test(
 
 Deno.test(
   "endless: a long record that does end is read in full",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const item = "[it's (".padEnd(500, "x");
     const value = new Array(Math.ceil(LONG_RECORD / item.length)).fill(item);

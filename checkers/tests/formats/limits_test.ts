@@ -71,7 +71,7 @@ Deno.test("limits: a record that contains itself is refused", () => {
 
 Deno.test(
   "limits: a huge Python string is read",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const value = "a".repeat(10_000_000);
     const { history } = await readText(csvWith(`'${value}'`));

@@ -3,7 +3,7 @@ import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
 import { LineScanner } from "../../formats/json/line_scanner.ts";
 import { parseShallow, stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
-import { tries } from "@glomers/test-support";
+import { searchSeed, tries } from "@glomers/test-support";
 
 const ORDINARY = [
   '{"index":12,"time":4889788400,"type":"ok","process":0,"f":"cas","value":[5,[1,-1]]}',
@@ -45,7 +45,7 @@ Deno.test("line scanner: ordinary lines need no other parser", () => {
 
 Deno.test("line scanner: a changed line is declined or read as the general parser reads it", () => {
   const scanner = new LineScanner();
-  const random = new Random("lines");
+  const random = new Random(searchSeed("lines"));
   const outcomes = new Set<boolean>();
   for (let i = 0; i < tries(20_000); i++) {
     const original = random.pick(ORDINARY);

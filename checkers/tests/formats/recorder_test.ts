@@ -99,7 +99,7 @@ async function record(
 
 Deno.test(
   "docs: the TypeScript recorder produces a history that can be checked",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     await record(
       (file) => read(`examples/recorder/${file}`),

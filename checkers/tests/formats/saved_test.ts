@@ -187,7 +187,7 @@ Deno.test("json: trailing commas are accepted with arbitrary values", async () =
       assert.deepEqual((await readText(loose)).history, history);
       assert.deepEqual((await readText(`[${lines},]`)).history, history);
     }),
-    { seed: 1, numRuns: tries(200) },
+    { numRuns: tries(200) },
   );
 });
 

@@ -77,7 +77,7 @@ function randomQueue(random: Random): Interval<ElementOperation>[] {
 
 Deno.test(
   "empty takes: the shortcuts agree with the search",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const random = new Random("empty takes");
     const counts = { valid: 0, invalidByEmpty: 0 };

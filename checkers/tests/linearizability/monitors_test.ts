@@ -22,7 +22,7 @@ import { Random } from "@glomers/common/random";
 import { verifyFindings } from "@glomers/test-support/evidence";
 import { history, op } from "@glomers/test-support/histories";
 import { execute, type ObjectName } from "../oracles/executions.ts";
-import { needs, sized } from "@glomers/test-support";
+import { needs, searchSeed, sized } from "@glomers/test-support";
 
 const HISTORIES = sized({ quick: 1000, full: 30_000 });
 const EXPLAINED_HISTORIES = sized({ quick: 100, full: 2000 });
@@ -69,7 +69,7 @@ function testMonitor<State, Operation>(
   model: HistoryModel<State, Operation>,
 ): void {
   Deno.test(`monitors: ${name} agrees with the search`, () => {
-    const random = new Random(`monitor of ${name}`);
+    const random = new Random(searchSeed(`monitor of ${name}`));
     const counts = { valid: 0, invalid: 0, undecided: 0 };
     for (let i = 0; i < HISTORIES; i++) {
       const [part] = partsOf(smallHistory(name, random), model, false);
@@ -92,7 +92,7 @@ function testMonitor<State, Operation>(
   });
 
   Deno.test(`monitors: ${name} explains violations with true facts`, () => {
-    const random = new Random(`explanations of ${name}`);
+    const random = new Random(searchSeed(`explanations of ${name}`));
     let explained = 0;
     for (let i = 0; i < EXPLAINED_HISTORIES; i++) {
       const events = smallHistory(name, random);
@@ -110,7 +110,7 @@ function testMonitor<State, Operation>(
 
   Deno.test(
     `monitors: ${name} decides a history of 50 clients`,
-    needs("TRIES=all"),
+    needs("slow"),
     () => {
       const operations = name === "linearizable-set" ? 60 : 1000;
       const check = (firstFault: number) => {

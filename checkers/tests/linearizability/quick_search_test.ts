@@ -9,7 +9,7 @@ import { linearize } from "../../linearizability/search/linearize.ts";
 import { quickSearch } from "../../linearizability/search/quick_search.ts";
 import { Random } from "@glomers/common/random";
 import { randomIntervals } from "../oracles/intervals.ts";
-import { sized } from "@glomers/test-support";
+import { searchSeed, sized } from "@glomers/test-support";
 
 const HISTORIES = sized({ quick: 3000, full: 60_000 });
 const VALUES = ["null", "1", "2", "3"];
@@ -24,7 +24,7 @@ function randomOperation(random: Random): RegisterOperation {
 }
 
 Deno.test("quick search: accepts most valid histories and no invalid one", () => {
-  const random = new Random("quick search");
+  const random = new Random(searchSeed("quick search"));
   const counts = { accepted: 0, missed: 0, invalid: 0 };
   for (let i = 0; i < HISTORIES; i++) {
     const model = { ...casRegister, init: random.pick(VALUES) };

@@ -7,7 +7,7 @@ import { stringifyJson } from "@glomers/common";
 import { tableOf } from "../../util/operation_table.ts";
 import { EventPacker, isPackedListOfLists } from "../../util/packed_events.ts";
 import { Random } from "@glomers/common/random";
-import { sized } from "@glomers/test-support";
+import { searchSeeds, sized } from "@glomers/test-support";
 
 /** Returns sends and polls, some of which deviate from the standard form. */
 function randomRecords(random: Random): EventFields[] {
@@ -60,7 +60,7 @@ function normalized(records: readonly EventFields[]) {
 
 Deno.test("packed operations: skipping the rules does not change the history or its notes", () => {
   let stillPacked = 0;
-  for (let seed = 0; seed < sized({ quick: 40, full: 200 }); seed++) {
+  for (const seed of searchSeeds(sized({ quick: 40, full: 200 }))) {
     const records = randomRecords(new Random(`${seed}`));
     const packer = new EventPacker(seed % 4);
     const expected = normalized(records);

@@ -4,7 +4,7 @@ import { Assumptions } from "../../normalize/assumptions.ts";
 import { Mapping } from "../../normalize/mapping.ts";
 import { Decoder } from "../../normalize/records/decoder.ts";
 import { Random } from "@glomers/common/random";
-import { tries } from "@glomers/test-support";
+import { searchSeeds, tries } from "@glomers/test-support";
 
 const NAMES =
   ("type kind op call client key k value val input args req result " +
@@ -28,7 +28,7 @@ function decodeOrRefuse(decoder: Decoder, record: EventFields): unknown {
 }
 
 Deno.test("recipes: the decoding of a record does not depend on earlier records", () => {
-  for (let seed = 0; seed < tries(1000); seed++) {
+  for (const seed of searchSeeds(tries(1000))) {
     const random = new Random(`recipes ${seed}`);
     const mapping = new Mapping(random.pick([[], [], ["ignore=id", "f=k"]]));
     const names = ["f", ...random.shuffle(NAMES).slice(0, 4)]

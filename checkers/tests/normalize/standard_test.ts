@@ -15,7 +15,7 @@ import { latenciesOf } from "../../run/latencies.ts";
 import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { damage, registerRecords } from "../oracles/register_files.ts";
-import { sized } from "@glomers/test-support";
+import { searchSeeds, sized } from "@glomers/test-support";
 
 const SEEDS = sized({ quick: 30, full: 1500 });
 
@@ -77,7 +77,7 @@ async function compare(
 
 Deno.test("standard form: ordinary files stay in columns, with the results of the general rules", async () => {
   const verdicts: (Validity | undefined)[] = [];
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of searchSeeds(SEEDS)) {
     const random = new Random(`ordinary ${seed}`);
     verdicts.push(await compare(registerRecords(random), random));
   }

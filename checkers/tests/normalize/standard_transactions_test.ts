@@ -8,7 +8,7 @@ import {
 } from "../../normalize/records/interpret.ts";
 import { standardCommits } from "../../normalize/standard/standard_transactions.ts";
 import { Random } from "@glomers/common/random";
-import { tries } from "@glomers/test-support";
+import { searchSeeds, tries } from "@glomers/test-support";
 
 const SEEDS = tries(5000);
 const TRANSACTIONS = 5;
@@ -90,7 +90,7 @@ function takesShortcut(records: readonly EventFields[]): boolean {
 
 Deno.test("standard transactions are normalized as the rules would normalize them", () => {
   let shortcuts = 0;
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of searchSeeds(SEEDS)) {
     const records = randomRecords(new Random(`${seed}`));
     if (!takesShortcut(records)) continue;
     shortcuts++;

@@ -247,6 +247,6 @@ Deno.test("intervals: any sequential clients produce a well-formed history", asy
         if (type === "invoke") begun.set(process, time);
       }
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   );
 });

@@ -47,7 +47,7 @@ const CASES = sized({ quick: 20, full: 60 });
 for (const model of MODELS) {
   Deno.test(
     `${model}: zero-valued fields never make a violation valid`,
-    needs(!triedOf(MODELS).includes(model) && "TRIES=all"),
+    needs(!triedOf(MODELS).includes(model) && "slow"),
     () =>
       fc.assert(
         fc.property(
@@ -75,7 +75,7 @@ for (const model of MODELS) {
             }
           },
         ),
-        // `TRIES=all` already tries many more models.
+        // The quick run is already limited to a few models.
         { ...runs(`zero ${model}`, CASES), numRuns: CASES },
       ),
   );

@@ -17,5 +17,5 @@ Deno.test("element table: behaves like a map for any keys in any order", () => {
     assert.deepEqual(table.values, [...map.values()]);
     for (const key of keys) assert.equal(table.get(key), map.get(key));
   });
-  fc.assert(property, { seed: 1, numRuns: tries(1000) });
+  fc.assert(property, { numRuns: tries(1000) });
 });

@@ -15,7 +15,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { sized } from "@glomers/test-support";
+import { searchSeeds, sized } from "@glomers/test-support";
 
 type Step = [f: string, key: unknown, value: unknown];
 
@@ -70,7 +70,7 @@ function isAllowedWithDeletes(
 for (const model of oracleModels) {
   Deno.test(`deletes: ${model} agrees with the oracle`, () => {
     const verdicts = new Set<unknown>();
-    for (let i = 0; i < sized({ quick: 20, full: 300 }); i++) {
+    for (const i of searchSeeds(sized({ quick: 20, full: 300 }))) {
       const seed = `deletes/${model}/${i}`;
       const original = randomTransactions(seed, "w");
       if (original.flatMap(stepsOf).length > 24) continue;

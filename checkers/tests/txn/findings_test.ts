@@ -9,7 +9,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording, sized } from "@glomers/test-support";
+import { loadWording, searchSeeds, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -91,7 +91,7 @@ for (
       "snapshot-isolation",
       "strict-serializable",
     ];
-    for (let seed = 0; seed < RANDOM_HISTORIES; seed++) {
+    for (const seed of searchSeeds(RANDOM_HISTORIES)) {
       const history = randomTransactions(`findings/${seed}`, write);
       for (const model of models) {
         assertVerified(check(history, { consistencyModels: [model] }), history);

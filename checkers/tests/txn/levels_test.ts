@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Random } from "@glomers/common/random";
-import { sized } from "@glomers/test-support";
+import { searchSeeds, sized } from "@glomers/test-support";
 import {
   canonical,
   consistencyModelNames,
@@ -49,7 +49,7 @@ for (const write of ["w", "append"] as const) {
     const check = checkers[write];
     const derived = new Set<string>();
     const disagreements: string[] = [];
-    for (let i = 0; i < sized({ quick: 60, full: 3_000 }); i++) {
+    for (const i of searchSeeds(sized({ quick: 60, full: 3_000 }))) {
       const seed = `levels ${i}`;
       const random = new Random(seed);
       const history = randomHistory(seed, write);

@@ -8,7 +8,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { sized, triedOf } from "@glomers/test-support";
+import { sized, triedSeeds } from "@glomers/test-support";
 
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);
 const writes = ["append", "w"] as const;
@@ -71,7 +71,7 @@ for (const write of writes) {
 
   for (const model of oracleModels) {
     Deno.test(`txn checkers: the verdicts for ${model} never contradict the oracle (${write})`, () => {
-      const { falseAlarms, missed } = compare(write, model, triedOf(seeds));
+      const { falseAlarms, missed } = compare(write, model, triedSeeds(seeds));
       assert.deepEqual(falseAlarms, []);
       assert.deepEqual(missed, []);
     });

@@ -17,7 +17,7 @@ import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
 import { withDeadline } from "../../util/deadline.ts";
 import { chunksOf } from "@glomers/test-support/histories";
-import { needs, sized } from "@glomers/test-support";
+import { needs, searchSeed, sized } from "@glomers/test-support";
 
 /** Checks a log of statements, and verifies the findings. */
 async function checkLog(
@@ -40,7 +40,8 @@ Deno.test("rows: the verdicts agree with the oracle, and the findings with the l
   const counts = { true: 0, false: 0, unknown: 0 };
   const goal = sized({ quick: 60, full: 10_000 });
   for (let i = 0; counts.true + counts.false < goal; i++) {
-    const { log, model, startsEmpty, isValid } = tableCase(`rows/${i}`);
+    const seed = searchSeed(`rows/${i}`);
+    const { log, model, startsEmpty, isValid } = tableCase(seed);
     const text = tableLog(log);
     const result = await checkLog(text, model, startsEmpty ? null : undefined);
     counts[`${result.valid}`]++;
@@ -51,9 +52,7 @@ Deno.test("rows: the verdicts agree with the oracle, and the findings with the l
     assert.equal(
       valid,
       isValid,
-      `rows/${i}, ${model}, ${
-        startsEmpty ? "empty" : "unknown"
-      } start\n${text}`,
+      `${seed}, ${model}, ${startsEmpty ? "empty" : "unknown"} start\n${text}`,
     );
   }
   assert.ok(
@@ -79,7 +78,7 @@ for (const level of TABLE_LEVELS) {
 // PostgreSQL recorded this log at REPEATABLE READ. Z3 agrees with the refutation.
 Deno.test(
   "rows: a log that needs a long proof is refuted",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const log = Deno.readTextFileSync(
       new URL("postgres_log.csv", import.meta.url),

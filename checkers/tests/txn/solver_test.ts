@@ -24,7 +24,7 @@ import { checkRegisters } from "../../txn/register/reads.ts";
 import { RegisterVersions } from "../../txn/register/versions.ts";
 import { runDatabase } from "../oracles/txn_database.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
-import { loadWording, tries } from "@glomers/test-support";
+import { loadWording, searchSeeds, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -32,7 +32,7 @@ const levels: readonly SolverLevel[] = ["serializable", "snapshot-isolation"];
 
 Deno.test("sat: finds a solution if one exists, and an unsatisfiable core otherwise", () => {
   const counts = { true: 0, false: 0 };
-  for (let seed = 0; seed < tries(500); seed++) {
+  for (const seed of searchSeeds(tries(500))) {
     const random = new Random(`sat/${seed}`);
     const variables = 3 + random.integer(6);
     const clauses = Array.from(
@@ -179,7 +179,7 @@ function verifyCycle(
 for (const level of levels) {
   Deno.test(`solver: ${level}: finds an order if one exists, and a proof otherwise`, () => {
     const counts = { possible: 0, impossible: 0 };
-    for (let seed = 0; seed < tries(400); seed++) {
+    for (const seed of searchSeeds(tries(400))) {
       const problem = randomProblem(`solver/${seed}`);
       const decision = decide(problem, level);
       assert.equal(decision.valid, isPossible(problem, level), `${seed}`);

@@ -3,7 +3,7 @@
  * Bailis et al. (2014), with and without a transaction that creates the rows.
  */
 import assert from "node:assert/strict";
-import { loadWording, sized } from "@glomers/test-support";
+import { listed, loadWording } from "@glomers/test-support";
 import { describeFindings } from "@glomers/test-support/evidence";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { checkLevels } from "../../txn/levels/check_levels.ts";
@@ -79,7 +79,7 @@ for (const [weakest, schedules] of Object.entries(SCHEDULES)) {
         const expected = explain(schedule, model);
         assert.deepEqual(expected.cells, cells, model);
         summaries.add(expected.summary);
-        for (const creator of sized({ quick: [1], full: [0, 1, 2] })) {
+        for (const creator of listed({ quick: [1], all: [0, 1, 2] })) {
           const created = `${creator}: w x 9, w y 9, w z 9\n\n` +
             schedule.replaceAll("_", "9");
           assert.deepEqual(explain(created, model), expected);

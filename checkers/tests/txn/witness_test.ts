@@ -26,7 +26,7 @@ import {
   type Write,
 } from "../oracles/txn_histories.ts";
 import { isAllowed } from "../oracles/txn_oracle.ts";
-import { sized, tries } from "@glomers/test-support";
+import { searchSeeds, sized, tries } from "@glomers/test-support";
 
 const writes: readonly Write[] = ["w", "append"];
 const levels = [
@@ -64,7 +64,7 @@ function assertSameResult(
 
 for (const write of writes) {
   Deno.test(`${write}: a witness does not change the result of any model`, () => {
-    for (let i = 0; i < sized({ quick: 150, full: 10_000 }); i++) {
+    for (const i of searchSeeds(sized({ quick: 150, full: 10_000 }))) {
       const seed = `witness ${i}`;
       const random = new Random(seed);
       const usual = randomTransactions(seed, write);
@@ -75,7 +75,7 @@ for (const write of writes) {
   });
 
   Deno.test(`${write}: a witness does not change the result for a database`, () => {
-    for (let i = 0; i < sized({ quick: 20, full: 1_000 }); i++) {
+    for (const i of searchSeeds(sized({ quick: 20, full: 1_000 }))) {
       const seed = `database ${i}`;
       const random = new Random(seed);
       const history = runDatabase({
@@ -94,7 +94,7 @@ for (const write of writes) {
 
   Deno.test(`${write}: the oracle allows every history that has a witness`, () => {
     let proven = 0;
-    for (let i = 0; i < tries(2_000); i++) {
+    for (const i of searchSeeds(tries(2_000))) {
       const history = randomTransactions(`oracle ${i}`, write);
       for (const model of levels) {
         if (!hasWitness(history, write, model)) continue;

@@ -8,4 +8,10 @@ export { assertMentions } from "../assertions/mentions.ts";
 export { assertFileText, assertSnapshot } from "../assertions/snapshot.ts";
 export { loadWording, NUMBERS } from "../assertions/wording.ts";
 export { isAvailable, needs } from "../system/requirements.ts";
-export { sized, trials, triedOf, tries } from "../tries.ts";
+export {
+  listed,
+  searchSeed,
+  searchSeeds,
+  sized,
+} from "@glomers/solutions/sizes";
+export { pairedWith, trials, triedOf, triedSeeds, tries } from "../tries.ts";

@@ -8,6 +8,7 @@ import { type Page } from "playwright-core";
 import { type Opened, type PageSettings, Tab } from "./chromium.ts";
 import { startBrowser, type TestBrowser } from "./test_browser.ts";
 import { needs, type TestOptions } from "../system/requirements.ts";
+import { locatedAtCaller } from "../runner/location.ts";
 
 let started: Promise<TestBrowser> | undefined;
 
@@ -41,7 +42,7 @@ export function testPage(
   Deno.test({
     name,
     ignore: ignore || needs("chromium").ignore,
-    fn: perform,
+    fn: locatedAtCaller(perform),
     // The shared browser outlives the test.
     sanitizeOps: false,
     sanitizeResources: false,

@@ -11,13 +11,12 @@ export const UNMET_FILE_VARIABLE = "GLOMERS_UNMET_REQUIREMENTS";
 const SLOW_TESTS = `\
 Ignored: the slow tests, most of which use browsers, compilers, packages, earlier
   releases or long searches. Random searches tried a fixed sample of their cases.
-  The full suite takes almost an hour on two cores, so it is left to CI.
-  To run it, or a part of it: TRIES=all ./run.sh test [FILE OR FOLDER]`;
+  CI runs them all. To run them here: TRIES=some ./run.sh test [FILE OR FOLDER]`;
 
 /** Returns what was left out, why, and how to run it. */
 export function explainIgnored(unmetFile: string): string[] {
   const unmet = new Set(Deno.readTextFileSync(unmetFile).match(/\S+/g));
-  const paragraphs = unmet.delete("TRIES=all") ? [SLOW_TESTS] : [];
+  const paragraphs = unmet.delete("slow") ? [SLOW_TESTS] : [];
   if (unmet.size > 0) {
     paragraphs.push(
       `Ignored: the tests that need ${[...unmet].toSorted().join(", ")}, ` +

@@ -1,6 +1,6 @@
 /**
- * Prints the slowest tests in a report from `deno test --junit-path`. No
- * reporter of Deno sorts the tests by duration.
+ * Prints the slowest tests and files in a report from `deno test --junit-path`.
+ * No reporter of Deno sorts them by duration.
  *
  * @module
  */
@@ -24,10 +24,8 @@ const entities: Readonly<Record<string, string>> = {
 const unescape = (text: string): string =>
   text.replaceAll(/&(\w+);/g, (all, name) => entities[name] ?? all);
 
-/**
- * Returns the slowest tests in descending order. Steps count toward their test.
- */
-function slowest(junit: string): Took[] {
+/** Returns the tests of a report. Steps count toward their test. */
+function testsIn(junit: string): Took[] {
   const cases = junit.matchAll(
     /<testcase name="([^"]*)" classname="([^"]*)" time="([\d.]+)"/g,
   );
@@ -38,15 +36,25 @@ function slowest(junit: string): Took[] {
   }));
   const names = new Set(all.map(({ name }) => name));
   return all
-    .filter(({ name }) => !names.has(name.slice(0, name.lastIndexOf(" > "))))
-    .sort((a, b) => b.time - a.time)
-    .slice(0, COUNT);
+    .filter(({ name }) => !names.has(name.slice(0, name.lastIndexOf(" > "))));
+}
+
+function printSlowest(title: string, groups: Map<string, Took[]>): void {
+  const totals = Array.from(groups, ([label, tests]) => ({
+    label,
+    time: tests.reduce((sum, { time }) => sum + time, 0),
+  })).sort((a, b) => b.time - a.time);
+  console.log(`The slowest ${title}, in seconds beside the other tests:`);
+  for (const { label, time } of totals.slice(0, COUNT)) {
+    console.log(`${time.toFixed(1).padStart(6)}  ${label}`);
+  }
 }
 
 if (import.meta.main) {
-  const tests = slowest(Deno.readTextFileSync(Deno.args[0]));
-  console.log(`The ${tests.length} slowest tests, in seconds:`);
-  for (const { name, file, time } of tests) {
-    console.log(`${time.toFixed(1).padStart(6)}  ${file}: ${name}`);
-  }
+  const tests = testsIn(Deno.readTextFileSync(Deno.args[0]));
+  printSlowest(
+    "tests",
+    Map.groupBy(tests, ({ file, name }) => `${file}: ${name}`),
+  );
+  printSlowest("test files", Map.groupBy(tests, ({ file }) => file));
 }

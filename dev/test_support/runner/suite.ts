@@ -14,12 +14,12 @@ import { runInGroup } from "./process_group.ts";
 import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
 import { explainIgnored, UNMET_FILE_VARIABLE } from "./ignored.ts";
-import { sized } from "../tries.ts";
+import { RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
 
 const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
 
 /** More threads than there are cores, because many tests spend time waiting. */
-const THREADS = navigator.hardwareConcurrency + sized({ quick: 1, full: 2 });
+const THREADS = navigator.hardwareConcurrency + (RUNS_EVERY_TEST ? 2 : 1);
 
 /** The flags of `deno test` whose output is printed as it is. */
 const OWN_FORMAT =
@@ -42,7 +42,7 @@ const HEAP_FLAGS = [
 ];
 
 /** The quick tests end before V8's slowest compiler pays off. */
-const COMPILER_FLAGS = sized({ quick: ["--no-turbofan"], full: [] });
+const COMPILER_FLAGS = RUNS_EVERY_TEST ? [] : ["--no-turbofan"];
 
 export interface Suite {
   /** The test files that share threads. */

@@ -5,30 +5,32 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { sized } from "../tries.ts";
+import { RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
 
 /**
  * The number of files per thread. Each thread spends seconds on loading and
  * optimizing the same code, so the groups are large unless their tests are slow.
  */
-const SHARE = sized({
-  quick: { pages: 40, checkers: 80, others: 120 },
-  full: { pages: 5, checkers: 16, others: 32 },
-});
+const SHARE = RUNS_EVERY_TEST
+  ? { pages: 12, commands: 8, others: 40, checkers: 20 }
+  : { pages: 40, commands: 120, others: 120, checkers: 80 };
 
 function kindOf(path: string): keyof typeof SHARE {
   if (path.endsWith("_page_test.ts")) return "pages";
+  // The slow tests in these folders build packages and start many processes.
+  const startsCommands = /\b(cli\/tests|tests\/package)\//.test(path);
+  if (startsCommands && RUNS_EVERY_TEST) return "commands";
   return path.includes("checkers/tests/") ? "checkers" : "others";
 }
 
 /**
  * Groups test files by thread. Adjacent files stay together because they have
- * similar imports. Browser tests come first because they take longest. The
- * checkers' short groups come last, so that all cores are busy until the end.
+ * similar imports. Browsers and commands come first because they take longest.
+ * The checkers' short groups come last, so that all cores are busy until the end.
  */
 export function groupByThread(paths: readonly string[]): string[][] {
   const byKind = Object.groupBy(paths.toSorted(), kindOf);
-  return (["pages", "others", "checkers"] as const)
+  return (["pages", "commands", "others", "checkers"] as const)
     .flatMap((kind) => chunks(byKind[kind] ?? [], SHARE[kind]));
 }
 

@@ -9,19 +9,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { needs, type TestOptions } from "./requirements.ts";
+import { locatedAtCaller } from "../runner/location.ts";
+import { lastingFolder } from "./files.ts";
 
 let folder: string | undefined;
 
 /** Compiles `nodes/traced/NAME.c` once, and returns the executable. */
 export function compiled(name: string): string {
-  if (folder === undefined) {
-    const created = Deno.realPathSync(Deno.makeTempDirSync());
-    addEventListener(
-      "unload",
-      () => Deno.removeSync(created, { recursive: true }),
-    );
-    folder = created;
-  }
+  folder ??= lastingFolder();
   const executable = join(folder, name);
   if (existsSync(executable)) return executable;
   const source = fileURLToPath(
@@ -42,5 +37,9 @@ export function testWithC(
   fn: () => Promise<void>,
   { ignore }: TestOptions = {},
 ): void {
-  Deno.test(name, ignore ? { ignore } : needs("linux-x64", "cc"), fn);
+  Deno.test(
+    name,
+    ignore ? { ignore } : needs("linux-x64", "cc"),
+    locatedAtCaller(fn),
+  );
 }

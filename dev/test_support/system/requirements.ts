@@ -6,7 +6,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { sized } from "../tries.ts";
+import { readVariable, RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
 import { onPath } from "./on_path.ts";
 import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
@@ -23,9 +23,6 @@ function outputOf(command: string, input?: string): string | undefined {
 
 const isGranted = (permission: Deno.PermissionDescriptor): boolean =>
   Deno.permissions.querySync(permission).state === "granted";
-
-const readVariable = (variable: string): string | undefined =>
-  isGranted({ name: "env", variable }) ? Deno.env.get(variable) : undefined;
 
 const succeeds = (command: string, input?: string): boolean =>
   outputOf(command, input) !== undefined;
@@ -72,15 +69,13 @@ const PROBES = {
 export type Tool = keyof typeof PROBES;
 
 /**
- * A condition for running a test. A slow test requires `TRIES=all`. `false` is no
- * condition, as in `needs(isLarge && "TRIES=all")`.
+ * A condition for running a test. The quick run omits a `slow` test. `false` is
+ * no condition, as in `needs(isLarge && "slow")`.
  */
-type Requirement = Tool | "TRIES=all" | false;
+type Requirement = Tool | "slow" | false;
 
 /** The options of a test that {@linkcode needs} sets. */
 export type TestOptions = Pick<Deno.TestDefinition, "ignore">;
-
-const SKIPS_SLOW_TESTS = sized({ quick: true, full: false });
 
 const probed = new Map<Tool, boolean>();
 const reported = new Set<Requirement>();
@@ -100,14 +95,12 @@ export function isAvailable(tool: Tool): boolean {
 export function needs(
   ...requirements: readonly Requirement[]
 ): { readonly ignore: boolean } {
-  if (requirements.includes("TRIES=all") && SKIPS_SLOW_TESTS) {
-    report("TRIES=all");
+  if (requirements.includes("slow") && !RUNS_EVERY_TEST) {
+    report("slow");
     return { ignore: true };
   }
   const missing = requirements
-    .filter((requirement) =>
-      requirement !== "TRIES=all" && requirement !== false
-    )
+    .filter((requirement) => requirement !== "slow" && requirement !== false)
     .find((tool) => !isAvailable(tool));
   if (missing === undefined) return { ignore: false };
   if (readVariable("REQUIRE_TOOLS") === "1") {

@@ -55,7 +55,7 @@ const endings: Record<string, (parent: Deno.ChildProcess) => Promise<void>> = {
 for (const [ending, end] of Object.entries(endings)) {
   Deno.test({
     name: `test browser: the browser exits when ${ending}`,
-    ...needs("chromium", "linux", "TRIES=all"),
+    ...needs("chromium", "linux", "slow"),
     async fn() {
       using folder = folderWith({});
       await using child = spawn(folder.path, program(`${folder.path}/output`));
@@ -96,5 +96,5 @@ testPage(
     assert.equal(await popup.title(), "Open");
     await popup.close();
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -61,7 +61,7 @@ async function summarize(members: readonly Case[]): Promise<Summary[]> {
 for (const [group, members] of groups) {
   const isSlow = SLOW_GROUPS.includes(group);
   const isSampled = SAMPLED_GROUPS.includes(group);
-  const options = needs(isSlow && "TRIES=all");
+  const options = needs(isSlow && "slow");
   let cached: Promise<Summary[]> | undefined;
   const summaries = (): Promise<Summary[]> =>
     cached ??= summarize(isSampled ? triedOf(members) : members);
@@ -94,7 +94,7 @@ for (const [group, members] of groups) {
 
   Deno.test(
     `corpus: the findings of ${group} match their snapshot`,
-    needs((isSlow || isSampled) && "TRIES=all"),
+    needs((isSlow || isSampled) && "slow"),
     async () => {
       const texts = (await summaries())
         .filter(({ paragraphs }) => paragraphs.length > 0)

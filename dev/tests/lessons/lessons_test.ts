@@ -81,7 +81,7 @@ function checkValid({ valid, seed, explanation }: TestResult): void {
 for (const [{ id, steps: [first] }, step] of steps) {
   Deno.test(
     `lessons: ${id}/${step.id} behaves as its claims state`,
-    needs(step !== first && "TRIES=all"),
+    needs(step !== first && "slow"),
     async () => {
       for (const claim of triedOf(step.claims)) {
         await verifyClaim(step, claim).catch((error) => {

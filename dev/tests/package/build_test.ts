@@ -101,12 +101,12 @@ Deno.test.afterAll(async () =>
 );
 
 function testPackage(name: string, perform: () => Promise<void>): void {
-  Deno.test(name, needs("npm", "TRIES=all"), perform);
+  Deno.test(name, needs("npm", "slow"), perform);
 }
 
 Deno.test(
   "package: the trial covers valid and invalid histories of each model",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const lines = await inDeno();
     const verdict = (name: string, model?: string) =>
@@ -288,7 +288,7 @@ testPage(
     assert.deepEqual(text?.split("\n"), await inDeno());
     assert.deepEqual(problems, []);
   },
-  needs("node", "npm", "TRIES=all"),
+  needs("node", "npm", "slow"),
 );
 
 testPage(
@@ -312,5 +312,5 @@ testPage(
     await page.waitForFunction('document.querySelector("pre").textContent');
     assert.match(`${await page.textContent("pre")}`, /^false\nG/);
   },
-  needs("npm", "TRIES=all"),
+  needs("npm", "slow"),
 );

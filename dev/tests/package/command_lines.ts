@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { dirname } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { pairedWith } from "@glomers/test-support";
 
 // cspell:ignore chekc
 
@@ -75,6 +76,15 @@ const PREPARE = `mkdir bin work && cd work
   echo 'await new Promise(() => {});' >>throws.mjs
   ln -s glomers ../bin/maelstrom`;
 
+/**
+ * Returns the installations that run a row. The two that start from the sources
+ * take turns, and the rows that use the project `p` stay together.
+ */
+function installationsOf(row: number): string[] {
+  const turn = TABLE[row][0].includes("cd p ") ? 1 : row;
+  return [...pairedWith(turn, ["clone", "deno install"]), "archive"];
+}
+
 function shell(folder: string, script: string) {
   const { status, stdout, stderr } = spawnSync("sh", ["-ec", script], {
     cwd: folder,
@@ -89,7 +99,7 @@ function shell(folder: string, script: string) {
   return { status, output: stdout + stderr };
 }
 
-/** Runs each command line in each installation, as a step of a test. */
+/** Runs each command line in its installations, as a step of a test. */
 export async function compareInstallations(
   test: Deno.TestContext,
   archive: string,
@@ -103,7 +113,8 @@ export async function compareInstallations(
         const { status, output } = shell(folder, script);
         assert.equal(status, 0, output);
       }
-      for (const [line, code, pattern] of TABLE) {
+      for (const [row, [line, code, pattern]] of TABLE.entries()) {
+        if (!installationsOf(row).includes(name)) continue;
         await test.step(`${name}: ${line}`, () => {
           const { status, output } = shell(folder, `cd work; ${line}`);
           assert.equal(status, code, output);

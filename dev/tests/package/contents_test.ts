@@ -17,7 +17,7 @@ function packedFiles(): string[] {
 
 Deno.test(
   "contents: the package stands alone",
-  needs("npm", "TRIES=all"),
+  needs("npm", "slow"),
   async (test) => {
     const files = packedFiles();
     await test.step("every link resolves within it", () => {

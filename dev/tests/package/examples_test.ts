@@ -192,7 +192,7 @@ Deno.test("examples: a symbol without an example is detected", () => {
 
 Deno.test(
   "examples: each example is formatted, compiles and runs",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const examples = examplesOf(await documentation());
     for (const page of ["library", "histories", "extending"]) {

@@ -102,7 +102,7 @@ function testPackage(
   name: string,
   perform: (test: Deno.TestContext) => Promise<void>,
 ): void {
-  Deno.test(`glomers: ${name}`, needs("npm", "TRIES=all"), perform);
+  Deno.test(`glomers: ${name}`, needs("npm", "slow"), perform);
 }
 
 testPackage(
@@ -408,7 +408,7 @@ testPage("glomers: the checkers can be bundled for a browser", async () => {
   await using shown = await show(`${there.folder}/index.html`);
   await shown.page.waitForFunction('document.title === "false"');
   assert.deepEqual(shown.problems, []);
-}, needs("node", "npm", "TRIES=all"));
+}, needs("node", "npm", "slow"));
 
 testPage("glomers: the archive's lab plays a run in a browser", async () => {
   const there = await projects.fromArchive();
@@ -440,7 +440,7 @@ testPage("glomers: the archive's lab plays a run in a browser", async () => {
   );
   assert.equal(code, 0, err);
   assert.deepEqual(shown.problems, []);
-}, needs("npm", "unzip", "TRIES=all"));
+}, needs("npm", "unzip", "slow"));
 
 testPackage("a dry run of deno publish succeeds", async () => {
   const there = await projects.fromArchive();

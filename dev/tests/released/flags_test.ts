@@ -27,7 +27,7 @@ for (
     maintainerCommands.some(({ name }) => name === command);
   Deno.test(
     `released: the command ${command} keeps its flags`,
-    needs(isScript && "TRIES=all"),
+    needs(isScript && "slow"),
     async () => {
       const current = flagsIn(
         isScript

@@ -102,7 +102,7 @@ const wider: ReadonlySet<string> = new Set([
 
 Deno.test(
   "released: the API and commands keep their signatures",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const signatures = new Set((await surface()).map(withoutParameterNames));
     const gone = released.filter(({ commit, line }) =>
@@ -115,7 +115,7 @@ Deno.test(
 
 Deno.test(
   "released: every name that was exported still exists",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const names = new Set((await surface()).map(nameOf));
     const gone = released.filter(({ line }) => !names.has(nameOf(line)));

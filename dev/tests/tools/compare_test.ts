@@ -63,7 +63,7 @@ Deno.test("compare: the name of a log determines it", () => {
 
 Deno.test(
   "compare: the split brain that abb4aac6 left undecided fails the task",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { code, stdout } = await new Deno.Command(Deno.execPath(), {
       args: [

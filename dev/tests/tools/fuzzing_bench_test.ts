@@ -42,7 +42,7 @@ Deno.test("fuzzing rates: most seeds must find a bug, and one-sided bugs are lis
 for (const protocol of heldOutProtocols) {
   Deno.test(
     `held-out bugs: each script fails ${protocol.name} only with its bug`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       for (
         const [name, trigger] of Object.entries(protocol.triggers)

@@ -8,7 +8,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { answered, claims, runOf } from "../../tools/ladder.ts";
 import { kindsOf } from "@glomers/cluster";
-import { triedOf } from "@glomers/test-support";
+import { triedOf, triedSeeds } from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
   new URL("../../../docs/data/ladder.md", import.meta.url),
@@ -17,7 +17,7 @@ const page = Deno.readTextFileSync(
 for (const claim of triedOf(claims)) {
   const { rung, workload, satisfiedModel, violatedModel } = claim;
   Deno.test(`ladder: ${rung}, ${workload}: satisfies ${satisfiedModel} under all faults`, async () => {
-    for (const seed of triedOf(["test/1", "test/2"])) {
+    for (const seed of triedSeeds(["test/1", "test/2"])) {
       const run = runOf(claim, satisfiedModel, seed);
       const { valid, explanation } = await simulate(run, listAppend);
       assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);

@@ -38,7 +38,7 @@ Deno.test("mutants: a replacement that matches twice is an error", () => {
 
 Deno.test(
   "mutants: a bug is caught by a run that passes without it",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { seeds, verdict, falseAlarms } = await huntInCopy(
       named("ids-without-node"),
@@ -52,7 +52,7 @@ Deno.test(
 
 Deno.test(
   "mutants: a harmless change is not caught",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const harmless = {
       ...named("ids-without-node"),
@@ -67,7 +67,7 @@ Deno.test(
 
 Deno.test(
   "mutants: a bug in the library is caught by running a solution",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { verdict, falseAlarms } = await huntInCopy(
       named("lib-cas-writes"),
@@ -80,7 +80,7 @@ Deno.test(
 
 Deno.test(
   "mutants: only a failing test catches a bug in a checker",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const mutant = checkerBugs.find(({ name }) =>
       name === "check-queue-loses-one"

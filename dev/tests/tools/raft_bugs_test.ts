@@ -268,7 +268,7 @@ async function detect(
 for (const bug of subtleRaftBugs) {
   Deno.test(
     `raft: a bug is detected when ${bug.bug}`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       assert.notEqual(await detect(detectors[bug.name], bug), undefined);
     },
@@ -277,7 +277,7 @@ for (const bug of subtleRaftBugs) {
 
 Deno.test(
   "raft: the detectors report nothing for the correct implementation",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const scenarios = [
       askedTwice,

@@ -28,7 +28,7 @@ const history = (indeterminate: number, seed: string) =>
 
 Deno.test(
   "custom models: unfinished writes need few steps in a valid history",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     for (const seed of ["x", "y", "z"]) {
       const { valid, steps } = check(history(0.085, seed));
@@ -40,7 +40,7 @@ Deno.test(
 
 Deno.test(
   "custom models: a violation is found and explained in few steps",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
     assert.equal(valid, false);

@@ -35,7 +35,7 @@ function soakAll(options: Partial<SoakOptions>) {
 
 Deno.test(
   "merge: four shards of a soak print the same as an unsharded soak",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using temporary = folderWith({});
     const folder = temporary.path;

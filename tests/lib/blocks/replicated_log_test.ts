@@ -11,7 +11,7 @@ import {
 } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
 import { Revealed } from "../../support/revealed.ts";
-import { sized } from "../../support/sizes.ts";
+import { listed } from "../../support/sizes.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });
@@ -243,7 +243,7 @@ Deno.test("replicated log: old notifications during a restart are not mistaken f
   await cluster.ready();
   const entries = words(20);
   await ask("n0", (log) => proposeAll(log, entries));
-  const step = sized({ quick: 3 * LATENCY, full: LATENCY / 2 });
+  const step = listed({ quick: 3 * LATENCY, all: LATENCY / 2 });
   for (let early = 0; early <= 10 * LATENCY; early += LATENCY / 2) {
     for (let late = early; late <= 10 * LATENCY; late += step) {
       cluster.kill("n1");
@@ -560,6 +560,28 @@ Deno.test("replicated log: catchUp doubles its progress with each round trip", a
     await learner.cluster.pass(2 * LATENCY);
     assert.equal(learner.log.length, length);
   }
+});
+
+Deno.test("replicated log: a node that is cut off reads ahead, except for a while after a slow read", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  const { cluster, log } = learner;
+  /** Catches up on three new slots, and returns the reads beyond the log's end. */
+  async function readsAhead(latency: number): Promise<number> {
+    const end = log.length + 3;
+    learner.fill(Array(end).keys());
+    await cluster.pass(200);
+    cluster.latencyOf = () => latency;
+    cluster.sent.length = 0;
+    log.catchUp();
+    await cluster.pass(8 * latency);
+    assert.equal(log.length, end);
+    return new Set(learner.keys("read")).size - 4;
+  }
+  assert.ok(await readsAhead(100) > 0, "no peer reports the slots");
+  assert.equal(await readsAhead(150), 0, "the first read is slow");
+  assert.equal(await readsAhead(100), 0, "a recent read was slow");
+  await cluster.pass(60_000);
+  assert.ok(await readsAhead(100) > 0, "the slow read was long ago");
 });
 
 Deno.test("replicated log: recovery reads the slots of an invalid segment, and skips invalid slots", async () => {

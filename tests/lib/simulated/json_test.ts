@@ -51,7 +51,7 @@ Deno.test("json: a number is refused exactly if its decimal value would change",
       assert.equal(json.test(value), isPreserved);
       if (isPreserved) assert.ok(isEqual(stringify(value), number));
     }),
-    { numRuns: tries(5000), seed: 1 },
+    { numRuns: tries(5000) },
   );
 });
 

@@ -33,6 +33,6 @@ Deno.test("plain copy: a copy equals the parsed JSON text and shares no object",
     const originals = new Set(objectsIn(value));
     assert.ok(objectsIn(copy).every((object) => !originals.has(object)));
   });
-  fc.assert(property, { numRuns: tries(2000), seed: 1 });
+  fc.assert(property, { numRuns: tries(2000) });
   assert.ok(copies > tries(200));
 });

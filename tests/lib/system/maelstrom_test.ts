@@ -95,7 +95,7 @@ Deno.test(
 
 Deno.test(
   "lib: a handler that waits forever does not prevent the exit",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { code, bodies } = await withInit(
       request({ type: "insist" }),

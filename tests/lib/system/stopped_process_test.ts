@@ -8,7 +8,7 @@ const ECHO = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 
 Deno.test({
   name: "lib: a stopped process drops its backlog, then serves new requests",
-  ...needs("unix", "TRIES=all"),
+  ...needs("unix", "slow"),
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
       args: ["run", "--no-config", "--cached-only", ECHO],

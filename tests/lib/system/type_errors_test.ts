@@ -160,7 +160,7 @@ function checkExamples(): Diagnostic[] {
 
 Deno.test(
   "type errors are short and on the right line",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     const diagnostics = checkExamples();
     for (const example of examples) {

@@ -12,7 +12,7 @@ for (
 ) {
   Deno.test(
     `bundler: ${entry} includes the licenses of all its packages`,
-    needs(entry !== "report" && "TRIES=all"),
+    needs(entry !== "report" && "slow"),
     () => {
       const code = bundle(entry);
       const licenses = code.slice(code.lastIndexOf("/*! ") + "/*".length);
@@ -30,7 +30,7 @@ for (
 
 Deno.test(
   "bundler: concurrent builds both succeed, and share one build",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cacheFolder = Deno.makeTempDirSync();
     const entry: BundleEntry = "editor";

@@ -81,7 +81,7 @@ const damages: Readonly<Record<string, Change>> = {
 
 Deno.test(
   "the cache returns only current bundles",
-  needs("TRIES=all"),
+  needs("slow"),
   async (test) => {
     using stack = new DisposableStack();
     const changes = Object.entries({ ...edits, ...damages }).map((

@@ -34,7 +34,7 @@ const changes: Readonly<Record<string, string>> = {
 
 Deno.test(
   "the cache never changes the result of check",
-  needs("TRIES=all"),
+  needs("slow"),
   async (test) => {
     using folder = folderWith({ "history.csv": HISTORY });
     assert.deepEqual(await shell(COPY, folder.path), { code: 0, text: "" });
@@ -59,7 +59,7 @@ Deno.test(
 
 Deno.test(
   "simulate works from source with an empty package cache",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     const { code, text } = await shell(

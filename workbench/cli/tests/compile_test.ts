@@ -47,7 +47,7 @@ async function compileInto(folder: string, denort: string) {
 
 Deno.test(
   "compile: a wrong DENORT_BIN is reported and leaves no executable",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withFolder(async (folder) => {
       for (const denort of [Deno.execPath(), join(folder, "missing")]) {
@@ -61,7 +61,7 @@ Deno.test(
 
 Deno.test(
   "compile: executables that answer init are kept, with their shebang's permissions",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withFolder(async (folder) => {
       writeScript(
@@ -105,7 +105,7 @@ Deno.test("compile: an executable that exits, hangs or prints something else fai
 
 Deno.test(
   "compile: README's command embeds only the solution and lib/",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withFolder(async (folder) => {
       const readme = await Deno.readTextFile(join(ROOT, "README.md"));

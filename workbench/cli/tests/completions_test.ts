@@ -63,7 +63,7 @@ for (const [shell, [driver, ...args]] of Object.entries(DRIVERS)) {
   Deno.test({
     name:
       `completions: ${shell} completes commands, flags, values and files (requires ${driver})`,
-    ...needs(driver, "TRIES=all"),
+    ...needs(driver, "slow"),
     fn() {
       const cwd = Deno.makeTempDirSync();
       try {

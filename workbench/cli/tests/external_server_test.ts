@@ -53,7 +53,7 @@ async function outputOf(flags: string, expected: number): Promise<string> {
 
 Deno.test(
   "external server: idle partitions are noted, and simulation is not suggested",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const output = await outputOf("-w echo --nemesis partition", 0);
     assertMentions(output, "affected no message");
@@ -63,7 +63,7 @@ Deno.test(
 
 Deno.test(
   "external server: a failure shows the levels and the nearby faults",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const output = await outputOf(
       "-w txn-list-append --nemesis ./harmless.ts --verbose",
@@ -75,7 +75,7 @@ Deno.test(
 
 Deno.test(
   "external server: a fault that throws gives no verdict",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const output = await outputOf("-w echo --nemesis ./throws.ts", 2);
     assertMentions(output, "throws.ts", "no such container");

@@ -48,7 +48,7 @@ for (
 ) {
   Deno.test({
     name: `file names: a .${extension} file builds under any name`,
-    ...needs(tool, "TRIES=all"),
+    ...needs(tool, "slow"),
   }, () => {
     for (const name of names) {
       const file = `${name}.${extension}`;
@@ -59,7 +59,7 @@ for (
 
 Deno.test({
   name: "file names: a Go package builds with a file that Go rejects",
-  ...needs("go", "TRIES=all"),
+  ...needs("go", "slow"),
 }, () => {
   assertBuilds({ "go.mod": GO_MOD, "-x.go": GO_MAIN, "_skip.go": "?" }, ".");
 });
@@ -67,7 +67,7 @@ Deno.test({
 Deno.test({
   name:
     "file names: a Go package builds in a folder that is not a valid import path",
-  ...needs("go", "TRIES=all"),
+  ...needs("go", "slow"),
 }, () => {
   assertBuilds({
     "go.mod": GO_MOD,
@@ -84,7 +84,7 @@ Deno.test({
 
 Deno.test({
   name: "file names: a crate builds in any folder",
-  ...needs("cargo", "rustc-wasi", "TRIES=all"),
+  ...needs("cargo", "rustc-wasi", "slow"),
 }, () => {
   for (const folder of ["-my 100%", "a:b"]) {
     assertBuilds({
@@ -96,7 +96,7 @@ Deno.test({
 
 Deno.test(
   "file names: a program runs from a path with URL syntax",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const echo = new URL("../../../echo.ts", import.meta.url);
     const name = "#1 ?%20/node.ts";

@@ -52,7 +52,7 @@ for (
 ) {
   Deno.test(
     `Ctrl-C: ${command} prints and stores its best run`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       withStore(files, async (folder) => {
         const { code, matched, json } = await interrupt(
@@ -95,7 +95,7 @@ for (
 
 Deno.test(
   "fuzz: --shrink-time ends shrinking, and the run is still reported",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore(files, async (folder) => {
       const { code, json } = await interrupt(
@@ -109,7 +109,7 @@ Deno.test(
 
 Deno.test(
   "simulate: unfinished shrinking prints a command that finishes it",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore(files, async (folder) => {
       const { json: first } = await interrupt(

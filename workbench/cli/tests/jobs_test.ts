@@ -32,7 +32,7 @@ Deno.test("jobs: simulate sizes its pool, and saves counts that merge with other
 
 Deno.test(
   "jobs: fuzz performs the same runs with any number of workers",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     const messages: number[] = [];

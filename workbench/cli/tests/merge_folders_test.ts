@@ -27,7 +27,7 @@ function shell(command: string, cwd: string) {
 
 Deno.test(
   "merge: shards from two folders merge, and the replay command works",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     using top = folderWith({
       "one/work/my node.ts":

@@ -11,7 +11,7 @@ const FLAGS =
 for (const command of ["simulate", "simulate --seeds 2", "fuzz --runs 20"]) {
   Deno.test(
     `${command} reports that one node was not partitioned`,
-    needs("TRIES=all"),
+    needs("slow"),
     () => {
       using folder = folderWith({});
       const { status, stdout, stderr } = spawnSync(

@@ -28,8 +28,8 @@ const FLAGS = "-w lin-kv --latency 3000 --node-count 1 --concurrency 2 " +
 for (
   const [command, requirements] of [
     ["simulate --program", needs("unix")],
-    ["simulate --bin", needs("linux-x64", "TRIES=all")],
-    ["test --bin", needs("unix", "TRIES=all")],
+    ["simulate --bin", needs("linux-x64", "slow")],
+    ["test --bin", needs("unix", "slow")],
   ] as const
 ) {
   Deno.test(

@@ -35,7 +35,7 @@ for (
     "fuzz -w echo --program ~/echo.ts --runs 2",
   ]
 ) {
-  const options = line === "1" ? {} : needs("TRIES=all");
+  const options = line === "1" ? {} : needs("slow");
   Deno.test(`without a shell, ${line} advises WSL in one line`, options, () => {
     const { status, stderr } = runWithoutShell(line);
     assert.equal(status, 2, stderr);

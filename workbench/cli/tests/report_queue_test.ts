@@ -14,7 +14,7 @@ const path = (name: string) =>
 
 Deno.test(
   "reports: the verdict is printed first, and Ctrl-C then skips the report",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = Deno.makeTempDirSync();
     try {

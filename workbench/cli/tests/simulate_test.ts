@@ -125,7 +125,7 @@ Deno.test("simulate: an unknown node flag is a usage error, not a failed seed", 
 
 Deno.test(
   "simulate: a nondeterministic program is reported",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({
       "node.ts":
@@ -246,7 +246,7 @@ Deno.test("simulate: --shrink removes steps of a fault script and prints the rem
 
 Deno.test(
   "simulate: --shrink never ends with more faults or operations than it began with",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     // Another seed could fail through a partition instead of message loss, but
     // that run would not be smaller.
@@ -262,7 +262,7 @@ Deno.test(
 
 Deno.test(
   "simulate: a program that cannot be loaded is reported once, with exit code 2",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({ "node.ts": "import '../nowhere.ts';" });
     const file = `${folder.path}/node.ts`;
@@ -282,7 +282,7 @@ Deno.test(
 
 Deno.test(
   "simulate: a program's console output is shown in a replay but not in a search",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const text = await Deno.readTextFile(
       `${root}dev/test_support/nodes/forgetful.ts`,
@@ -383,7 +383,7 @@ Deno.test("simulate: a program has no permissions, and the error names the denie
 
 Deno.test(
   "simulate: a program may import its own files and cached npm packages",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const folder = await Deno.makeTempDir();
     try {
@@ -421,7 +421,7 @@ Deno.test(
 
 Deno.test(
   "simulate: a program that never ends fails its seed",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({
       "node.ts":
@@ -438,7 +438,7 @@ Deno.test(
 
 Deno.test({
   name: "simulate: a message storm is diagnosed",
-  ...needs("TRIES=all"),
+  ...needs("slow"),
 }, async () => {
   using folder = folderWith({
     "node.ts": `import { message } from "${root}lib/maelstrom.ts";
@@ -458,7 +458,7 @@ Deno.test({
 
 Deno.test(
   "simulate: a seed produces the same journal in two processes",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     const solutions = [
       ["broadcast.ts", "-w broadcast --rate 50 -- --durable"],

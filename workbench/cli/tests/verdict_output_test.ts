@@ -85,7 +85,7 @@ for (
   if (/--(seeds|shrink)/.test(args)) {
     Deno.test(
       `verdict output: ${name} is the same on a slow machine`,
-      needs(name === "shrink" && "TRIES=all"),
+      needs(name === "shrink" && "slow"),
       async () => {
         using _clock = slowMachine();
         await assertOutput();

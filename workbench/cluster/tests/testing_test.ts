@@ -132,7 +132,7 @@ Deno.test("testing: a log line or a node that cannot start fails the test", asyn
 
 Deno.test(
   "testing: an endless exchange of messages at one instant fails the test",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     const ball = message("ball", {});
     const cluster = new TestCluster((node) => {

@@ -78,7 +78,7 @@ Deno.test("user faults: the documented slow node and bimodal latency work as des
 
 Deno.test(
   "user faults: worker processes can load the modules, and a seed is reproducible",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withExamples(async (slowNode, bimodal) => {
       const run = parse(

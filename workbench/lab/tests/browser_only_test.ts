@@ -64,7 +64,7 @@ for (
   // The bundle also has third-party libraries. It takes seconds to build.
   Deno.test(
     `lab: the bundle of ${path} imports no Node.js module`,
-    needs("TRIES=all"),
+    needs("slow"),
     () => {
       assert.doesNotMatch(
         bundle(entry),
@@ -75,7 +75,7 @@ for (
 
   Deno.test(
     `lab: ${path} uses only syntax that the browsers in the lab's README support`,
-    needs("TRIES=all"),
+    needs("slow"),
     () => {
       // Safari lacks `using` before 27.3. The pattern requires a variable name,
       // so it skips strings that mention the keyword.

@@ -5,7 +5,7 @@ import { needs } from "@glomers/test-support";
 
 Deno.test(
   "data URLs: each node evaluates the module for itself",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const counter = "let n = 0; export default () => n % 1 ? 0 : ++n;";
     const typed = btoa(`import "node:path"; type T = number; ${counter}`);

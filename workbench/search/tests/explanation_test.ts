@@ -38,7 +38,7 @@ const linesOf = (explanation: Explanation): string[] =>
 
 Deno.test(
   "explanation: the path has the damaging step",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     await using pool = new SeedPool({
       programs: [program],

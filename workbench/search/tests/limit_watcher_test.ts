@@ -4,7 +4,7 @@ import { INSTALLATION } from "@glomers/bundles/installation";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { worstFigures } from "../exercises/stage_figures.ts";
 import { runWith } from "../exercises/stage_jobs.ts";
-import { triedOf } from "@glomers/test-support";
+import { triedSeeds } from "@glomers/test-support";
 
 const FLAGS =
   "-w broadcast --node-count 9 --latency 100 --rate 100 --time-limit 3";
@@ -12,7 +12,7 @@ const FLAGS =
 for (const figure of ["msgsPerOp", "max"] as const) {
   Deno.test(`limits: a run ends early only if it would miss ${figure}`, async () => {
     const seeds = new InProcessSeeds();
-    for (const seed of triedOf(["a", "b", "c"])) {
+    for (const seed of triedSeeds(["a", "b", "c"])) {
       const run = runWith(FLAGS, `${INSTALLATION}broadcast.ts`, seed);
       const { figures } = await seeds.run({ run, want: "figures" });
       const whole = worstFigures([figures!])[figure];

@@ -121,7 +121,7 @@ Deno.test("path: a long message first loses the fields that never vary", () => {
 
 Deno.test(
   "path: routine removals of a value do not crowd out the message that erased it",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const format = await pathOf(
       `import { message } from "glomers";

@@ -13,7 +13,7 @@ const SOURCE = `export default function (node) {
 
 Deno.test(
   "a stage stops a message storm, and names the line that sends",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const folder = await Deno.makeTempDir();
     try {

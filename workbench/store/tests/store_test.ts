@@ -52,7 +52,7 @@ const commands = {
 for (const [name, command] of Object.entries(commands)) {
   Deno.test(
     `store: ${name} still gives a verdict if the disk is full`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       inFolder(async (folder) => {
         // Limit files to 4 KiB, so that writes fail as they would on a full disk.
@@ -68,7 +68,7 @@ for (const [name, command] of Object.entries(commands)) {
 
   Deno.test(
     `store: ${name} still gives a verdict if the folder cannot be created`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       inFolder(async (folder) => {
         const before = "echo >store";
@@ -94,7 +94,7 @@ const withHistory = (test: (folder: string) => Promise<void>) =>
 
 Deno.test(
   "store: check names a report only if the disk has room for it",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withHistory(async (folder) => {
       const { report } = JSON.parse((await output(CHECK, { folder })).out);
@@ -181,7 +181,7 @@ Deno.test("store: a file contains all writes in order", async () => {
 
 Deno.test(
   "store: Git ignores the store, and clean keeps its .gitignore",
-  needs("TRIES=all"),
+  needs("slow"),
   (t) =>
     inFolder(async (folder) => {
       const git = (...args: string[]) =>
@@ -199,7 +199,7 @@ Deno.test(
 
 Deno.test(
   "store: other processes can detect a run in progress",
-  needs("TRIES=all"),
+  needs("slow"),
   (t) =>
     inFolder(async (folder) => {
       const running = output(`${commands.test}000`, { folder }); // 2000 s
@@ -223,7 +223,7 @@ Deno.test(
 
 Deno.test(
   "store: --disk is rejected if the run's folder cannot be created",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     inFolder(async (folder) => {
       const { code, err } = await output(`${commands.test} --disk`, {
@@ -237,7 +237,7 @@ Deno.test(
 
 Deno.test(
   "store: scripts for Maelstrom find its links, files and closing line",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     inFolder(async (folder) => {
       const settings = { folder, before: "export RUN_SH='my tools/maelstrom'" };
@@ -269,7 +269,7 @@ Deno.test(
 
 Deno.test(
   "store: a run is stored and found without symbolic links",
-  needs("linux", "cc", "TRIES=all"),
+  needs("linux", "cc", "slow"),
   () =>
     inFolder(async (folder) => {
       // The script drops --data-dir, which echo.ts does not accept.

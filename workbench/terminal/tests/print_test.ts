@@ -50,7 +50,7 @@ Deno.test("terminal: escape sequences in histories and file names are not printe
 
 Deno.test(
   "terminal: a value of 10 MB is truncated",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = new CheckFolder();
     const event = { process: 0, f: "read", value: "x".repeat(1e7) };

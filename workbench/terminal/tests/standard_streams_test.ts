@@ -68,7 +68,7 @@ const CLOSED_PIPE = "mkfifo pipe; exec 4<>pipe 3>pipe 4<&-; rm pipe";
 
 Deno.test(
   "output: hostile text cannot inject workflow commands or terminal escapes",
-  needs("TRIES=all"),
+  needs("slow"),
   async (test) => {
     using desk = new CheckFolder();
     desk.write("program.ts", HOSTILE_PROGRAM);
@@ -119,7 +119,7 @@ Deno.test(
 
 Deno.test(
   "output: a closed pipe ends a command quietly, with exit code 141",
-  needs("TRIES=all"),
+  needs("slow"),
   async (test) => {
     using desk = new CheckFolder();
     desk.write("history.jsonl", '{"process":0,"type":"invoke","f":"read"}');
@@ -144,7 +144,7 @@ Deno.test(
 
 Deno.test(
   "output: a closed pipe stops the nodes before the command exits",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   async () => {
     using desk = new CheckFolder();
     writeScript(
@@ -166,7 +166,7 @@ Deno.test(
 
 Deno.test(
   "output: the log limit ends processes that flood stderr",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = new CheckFolder();
     writeScript(desk, "node", "exec cat /dev/zero >&2");
@@ -188,7 +188,7 @@ Deno.test(
 
 Deno.test(
   "output: the log limit ends a simulated program that floods the console",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = new CheckFolder();
     desk.write(

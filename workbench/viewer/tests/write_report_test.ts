@@ -135,7 +135,7 @@ async function inFolder(
 
 Deno.test(
   "report: the page's code can be bundled from any working directory",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
@@ -144,7 +144,7 @@ Deno.test(
 
 Deno.test(
   "report: bundling without a registry or cache gives a clear error",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     await using registry = Deno.serve({
@@ -163,7 +163,7 @@ Deno.test(
 
 Deno.test(
   "report: the page's code is the same without a writable cache",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     assert.equal(bundle("report", ["/dev/null/viewer"]), bundle("report"));
   },
@@ -203,7 +203,7 @@ function simulate(cwd: string, ...flags: string[]) {
 
 Deno.test(
   "report: the verdict and exit code are the same with and without a report",
-  needs("TRIES=all"),
+  needs("slow"),
   (t) =>
     inFolder(async (folder) => {
       const shown = simulate(folder);

@@ -69,12 +69,12 @@ Deno.test("suite: the unmet requirements of ignored tests are named", async () =
       Deno.env.delete("REQUIRE_TOOLS");
       Deno.env.set("PATH", "");
       const { needs } = await import("@glomers/test-support");
-      Deno.test("a", needs("TRIES=all"), () => {});
+      Deno.test("a", needs("slow"), () => {});
       Deno.test("b", needs("zsh"), () => {});`,
   });
   const { code, text, counts } = await resultOf(start({ args: [folder.path] }));
   assert.deepEqual([code, counts], [0, [0, 0, 2]], text);
-  assertMentions(text, "TRIES=all ./run.sh test", "zsh", ".ci/install_tools");
+  assertMentions(text, "TRIES=some ./run.sh test", "zsh", ".ci/install_tools");
 });
 
 const CRASHES = [
@@ -89,7 +89,7 @@ const CRASHES = [
 ] as const;
 
 for (const [name, source, mention] of CRASHES) {
-  Deno.test(`suite: ${name} is a failure`, needs("TRIES=all"), async () => {
+  Deno.test(`suite: ${name} is a failure`, needs("slow"), async () => {
     using folder = folderWith({ "a_test.ts": source });
     const files = [`${folder.path}/a_test.ts`];
     const { code, text } = await resultOf(start({ files }));
@@ -112,7 +112,7 @@ const pidsOf = async (module: string): Promise<number[]> =>
 
 Deno.test(
   "suite: a failed type check leaves nothing running",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   async () => {
     using folder = folderWith({
       // The child may be stopped first, which must not let the test pass.
@@ -143,7 +143,7 @@ Deno.test(
 
 Deno.test(
   "suite: Ctrl-C leaves nothing running, even if SIGTERM is ignored",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   async () => {
     using folder = folderWith({
       "a_test.ts": `Deno.test("waits", async () => { ${WAITING} });`,
@@ -193,7 +193,7 @@ const hangingModule = (name: string, hang: string): string => `
 
 Deno.test(
   "suite: hanging tests fail by name, and their processes end",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   async () => {
     const modules = Object.entries(HANGS)
       .map(([name, hang]) => [`${name}_test.ts`, hangingModule(name, hang)]);
@@ -214,7 +214,7 @@ Deno.test(
 
 Deno.test(
   "suite: a module that hangs while loading is a failure",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({ "a_test.ts": "while (true);" });
     const runner = start({ args: [folder.path], timeout: 1 });
@@ -226,7 +226,7 @@ Deno.test(
 
 Deno.test(
   "suite: the deadline applies to each test and not to their sum",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({
       "a_test.ts": `

@@ -88,5 +88,5 @@ Deno.test("sequences: ranges behave like sets of numbers, however large the numb
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: tries(1000) });
+  fc.assert(property, { numRuns: tries(1000) });
 });

@@ -131,7 +131,7 @@ Deno.test("compose: each client's network ID is found from its first request", (
 
 Deno.test(
   "compose: matching clients stays fast when every operation has its own client",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const recording = new Recording();
     const numbers = [...Array(20_000).keys()];

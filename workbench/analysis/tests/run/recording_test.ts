@@ -93,7 +93,7 @@ Deno.test("recording: types are extracted from bodies of any form", () => {
 
 Deno.test(
   "recording: a long run samples server messages and keeps all client messages",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const recording = new Recording();
     for (let id = 0; id < 700_000; id++) {
@@ -124,7 +124,7 @@ function recordMany(count: number, clients: number): Recording {
 
 Deno.test(
   "recording: a run with only client messages is never sampled",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const { count, sampling } = recordMany(500_000, 10).messages();
     assert.deepEqual({ count, sampling }, { count: 500_000, sampling: 1 });
@@ -133,7 +133,7 @@ Deno.test(
 
 Deno.test(
   "recording: many client messages do not crowd out the server messages",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const { count, sampling, from, names } = recordMany(500_000, 4).messages();
     const clients = from.filter((index) => names[index] === "c1").length;

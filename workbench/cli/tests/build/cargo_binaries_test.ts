@@ -5,7 +5,7 @@ import { buildProgram } from "../../build/build_program.ts";
 import { folderWith } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
-const NEEDS_RUST = needs("cargo", "rustc-wasi", "TRIES=all");
+const NEEDS_RUST = needs("cargo", "rustc-wasi", "slow");
 
 const manifest = (name: string, rest = "") =>
   `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}`;

@@ -42,7 +42,7 @@ async function outcomeOf(folder: string, module: string, args: string[]) {
 
 Deno.test(
   "the bundle of check behaves like the sources",
-  needs("TRIES=all"),
+  needs("slow"),
   async (test) => {
     using folder = new CheckFolder();
     const manifest = cachedBundle(checkRecipe(BUILD_TIMEOUT), [folder.path]);
@@ -117,7 +117,7 @@ Deno.test(
 
 Deno.test(
   "the bundle of simulate behaves like the sources",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = new CheckFolder();
     const manifest = cachedBundle(simulationRecipe(BUILD_TIMEOUT), [

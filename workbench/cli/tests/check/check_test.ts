@@ -40,7 +40,7 @@ const runs: readonly (readonly [string, Program, string])[] = [
 for (const [name, program, flags] of runs) {
   Deno.test(
     `check: checking a stored run of ${name}.ts writes identical files`,
-    needs(name !== "counter" && "TRIES=all"),
+    needs(name !== "counter" && "slow"),
     async () => {
       using kept = await simulateAndStore(program, flags);
       using desk = new CheckFolder();
@@ -153,7 +153,7 @@ Deno.test("check: --model accepts a workload's name and rejects operations that 
 
 Deno.test(
   "check: a folder that check stored can be checked again",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = new CheckFolder().write("history.jsonl", ...register(2));
     for (const path of ["history.jsonl", "store/latest"]) {

@@ -244,7 +244,7 @@ Deno.test("convert: the example model of etcd checks the reports of several clie
 
 Deno.test(
   "merge: the logs of killed clients are read, but other damage is refused",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = new CheckFolder()
       .write("writer", ...logOf("write", 1, 1))

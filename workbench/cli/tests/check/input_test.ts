@@ -51,7 +51,7 @@ Deno.test("input: adding the flag that each error asks for leads to a verdict", 
 
 Deno.test(
   "input: usage errors name their cause",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = deskWithExample();
     const messages: string[] = [];

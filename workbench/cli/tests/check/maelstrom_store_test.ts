@@ -65,7 +65,7 @@ const cases: [
 for (const [index, [name, files, expected, pattern]] of cases.entries()) {
   Deno.test(
     `check: a folder of Maelstrom with ${name} exits with ${expected}`,
-    index === 0 ? {} : needs("TRIES=all"),
+    index === 0 ? {} : needs("slow"),
     async () => {
       using store = folderWith({ "run/history.edn": TWO_OF_THREE, ...files });
       using desk = new CheckFolder();

@@ -40,7 +40,7 @@ Deno.test("stored verdict: a broken invariant is reported again, once", async ()
 
 Deno.test(
   "stored verdict: a weaker model excuses an anomaly, but no broken invariant",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     for (const [program, code] of [[txn, 0], [disagreeing(txn), 1]] as const) {
       using run = await simulateAndStore(program, CONFLICTS);
@@ -52,7 +52,7 @@ Deno.test(
 
 Deno.test(
   "stored verdict: values that died with their nodes stay excused",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using run = await simulateAndStore(
       broadcast,
@@ -68,7 +68,7 @@ Deno.test(
 
 Deno.test(
   "stored verdict: a failure that only an earlier release's results describe stands",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using desk = new CheckFolder();
     const folder = `${desk.path}/run`;

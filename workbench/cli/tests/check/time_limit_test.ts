@@ -18,7 +18,7 @@ const read = (value: unknown): Event[] =>
 
 Deno.test(
   "check: the time limit makes an unfinished search unknown, and 0 lifts it",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = new CheckFolder();
     const log = Deno.readTextFileSync("checkers/tests/txn/postgres_log.csv");

@@ -71,8 +71,8 @@ for (const [file, flags, valid] of cases) {
   Deno.test(
     `differential, simulated: ${title}`,
     isPython
-      ? needs("linux-x64", "python3", "TRIES=all")
-      : needs((file !== "top_level_set.ts" || valid) && "TRIES=all"),
+      ? needs("linux-x64", "python3", "slow")
+      : needs((file !== "top_level_set.ts" || valid) && "slow"),
     () =>
       assertVerdict(
         `simulate ${isPython ? "--bin" : "--program"} ${file} ${common}`,
@@ -82,7 +82,7 @@ for (const [file, flags, valid] of cases) {
   // Real runs take up to 20 s each.
   Deno.test(
     `differential, real: ${title}`,
-    isPython ? needs("python3", "TRIES=all") : needs("TRIES=all"),
+    isPython ? needs("python3", "slow") : needs("slow"),
     () => assertVerdict(`test --bin ${file} ${common}`, valid),
   );
 }

@@ -138,7 +138,7 @@ Deno.test("task: the runs are those that the stage's program gets", () => {
 
 Deno.test(
   "new: go.mod has the newest loop variables that Go supports",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     for (
       const [installed, expected] of [["1.21.5", "1.21"], ["1.25.0", "1.22"]]
@@ -190,7 +190,7 @@ func main() {
 for (const path of ["stage one", "stage one/main.go"]) {
   Deno.test(
     `adoption: the Go package "${path}" keeps the check for races`,
-    needs("linux-x64", "go", "cc", "TRIES=all"),
+    needs("linux-x64", "go", "cc", "slow"),
     async () => {
       for (
         const [argument, expected] of [["safe", /No race.*Stage 1 passed\./s], [
@@ -215,7 +215,7 @@ for (const path of ["stage one", "stage one/main.go"]) {
 
 Deno.test(
   "adoption: a Rust binary keeps the check for races",
-  needs("linux-x64", "cargo", "TRIES=all"),
+  needs("linux-x64", "cargo", "slow"),
   async () => {
     using crate = new Learner("rust");
     crate.write(

@@ -4,7 +4,7 @@ import { needs } from "@glomers/test-support";
 
 Deno.test(
   "in a project, test checks the current stage",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.solve("echo.ts");

@@ -21,7 +21,7 @@ async function expectExit(
 
 Deno.test(
   "levels: a pass ends with its verdict and one line about the next stage",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
@@ -37,7 +37,7 @@ Deno.test(
 
 Deno.test(
   "levels: the progress of a release is read and kept",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     const stored = read("tests/released/ba08fa6a/project.json");
@@ -56,7 +56,7 @@ Deno.test(
 
 Deno.test(
   "levels: --fly-io-only needs a test of fly.io's to run",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     await expectExit(learner, "7a --fly-io-only", 2);
@@ -67,7 +67,7 @@ Deno.test(
 
 Deno.test(
   "levels: nodes that diverge pass 6b only at fly.io's level",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.write(
@@ -86,7 +86,7 @@ Deno.test(
 
 Deno.test(
   "levels: fly.io's test rejects a starter, and also runs in real time",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     await expectExit(learner, "1 --fly-io-only", 1);

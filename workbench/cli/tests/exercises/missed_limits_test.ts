@@ -30,7 +30,7 @@ export default function (node) {
 
 Deno.test(
   "stage: missed limits come with a route, message types, a report and a replay",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.write("broadcast.ts", RING);

@@ -48,7 +48,7 @@ Deno.test("other: a build may create the program, or fail", async () => {
 
 Deno.test(
   "other: the README's node for Node.js can solve a stage",
-  needs("linux-x64", "node", "TRIES=all"),
+  needs("linux-x64", "node", "slow"),
   async () => {
     using learner = new Learner("other");
     const source = readExample(learner, "js")
@@ -62,7 +62,7 @@ Deno.test(
 
 Deno.test(
   "other: the README's wrapper and build command work for Java",
-  needs("linux-x64", "java", "TRIES=all"),
+  needs("linux-x64", "java", "slow"),
   async () => {
     using learner = new Learner("other");
     learner.write("glomers.json", readExample(learner, "json"));
@@ -74,7 +74,7 @@ Deno.test(
 
 Deno.test(
   "other: a bug in C is shrunk and replayed, and its fix passes",
-  needs("linux-x64", "cc", "TRIES=all"),
+  needs("linux-x64", "cc", "slow"),
   async () => {
     using learner = learnerWith("cc -o {challenge} {challenge}.c");
     const answer = readAnswer("unique_ids.c");

@@ -14,7 +14,7 @@ import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
 import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
-import { needs, sized } from "@glomers/test-support";
+import { listed, needs } from "@glomers/test-support";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
@@ -41,7 +41,7 @@ Deno.test("new: every language has a starter for every exercise", () => {
 
 Deno.test(
   "new: the printed commands work when they are pasted",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({});
     const created = await shell(
@@ -58,7 +58,7 @@ Deno.test(
 
 Deno.test(
   "new: a usage error exits with 2 and writes nothing",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({ "full/notes": "" });
     for (const args of ["python full", "go full/notes", "java empty", "go"]) {
@@ -72,7 +72,7 @@ Deno.test(
 
 Deno.test(
   "new: no spelling of a path overwrites a project",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({
       "work/echo.py": "# mine",
@@ -92,7 +92,7 @@ Deno.test(
 Deno.test("hint: each call reveals one more hint, also in a subfolder", async () => {
   using learner = new Learner("go");
   const { hints } = stageNamed("3c").stage;
-  const counts = sized({ quick: [1, 2], full: [1, 2, 3, 3] });
+  const counts = listed({ quick: [1, 2], all: [1, 2, 3, 3] });
   for (const expected of counts) {
     const { text } = await learner.glomers("hint 3c", "cmd/echo");
     const shown = hints.filter((hint) => unwrapped(text).includes(hint));
@@ -103,7 +103,7 @@ Deno.test("hint: each call reveals one more hint, also in a subfolder", async ()
 
 Deno.test(
   "solution: only --spoil reveals the solution and the lesson",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("go");
     const spoilers = /export default|lessons\//g;

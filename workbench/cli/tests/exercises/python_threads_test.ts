@@ -18,7 +18,7 @@ const WITH_QUEUE = LOCKED
 
 Deno.test(
   "a stage switches Python's threads",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async (t) => {
     using learner = new Learner("python");
     await using runner = new SeedPool({

@@ -16,7 +16,7 @@ import { buildForRaces } from "../../project/build_for_races.ts";
 import { fixture } from "./templates/project.ts";
 import { needs } from "@glomers/test-support";
 
-const GO = needs("linux-x64", "cc", "go", "TRIES=all");
+const GO = needs("linux-x64", "cc", "go", "slow");
 
 const LOCKED = Deno.readTextFileSync(fixture("solutions/go/locked.go"));
 const WITH_GAPS = LOCKED.replaceAll("// gap", "mutex.Unlock(); mutex.Lock()");
@@ -142,7 +142,7 @@ Deno.test(
 
 Deno.test(
   "a burst finds a gap between locks, atomic operations or messages in Rust",
-  needs("linux-x64", "cargo", "TRIES=all"),
+  needs("linux-x64", "cargo", "slow"),
   async () => {
     using learner = new Learner("rust");
     rearrange(learner, {

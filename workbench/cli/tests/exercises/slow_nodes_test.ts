@@ -13,7 +13,7 @@ function editStarter(learner: Learner, name: string, code: string): void {
 
 Deno.test(
   "stage: a stuck process is named with its last message",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async () => {
     using learner = new Learner("python");
     editStarter(learner, "echo.py", "while True: pass");
@@ -38,7 +38,7 @@ for (
 ) {
   Deno.test(
     `stage: TypeScript is stuck in ${loop}`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       using learner = new Learner("typescript");
       learner.write(
@@ -62,7 +62,7 @@ for (
 
 Deno.test(
   "watch: a short check continues with all seeds",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async () => {
     using learner = new Learner("python");
     learner.write(

@@ -20,7 +20,7 @@ Deno.test("stage: a pass is saved, and the next stage becomes current", async ()
 
 Deno.test(
   "stage: a program that cannot be loaded fails with 2",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.write("echo.ts", "export default function (");
@@ -33,7 +33,7 @@ Deno.test(
 
 Deno.test(
   "stage: a usage error exits with 2 and never runs our solution",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     for (const args of ["3z", "1 2", "1 --full"]) {
@@ -63,7 +63,7 @@ Deno.test("stage: a missing toolchain is named", async () => {
 
 Deno.test(
   "stage: a failure has a report and a replay",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     const { code, text } = await learner.glomers("1");
@@ -79,7 +79,7 @@ Deno.test(
 
 Deno.test(
   "stage: the failure of a compiled node says how to rebuild it",
-  needs("linux-x64", "go", "TRIES=all"),
+  needs("linux-x64", "go", "slow"),
   async () => {
     using learner = new Learner("go");
     const { text } = await learner.glomers("1");
@@ -93,7 +93,7 @@ Deno.test(
 
 Deno.test(
   "stage: --bin still runs the challenge",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
@@ -106,7 +106,7 @@ Deno.test(
 
 Deno.test(
   "stage: a compiler's error is shown",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async () => {
     using learner = new Learner("python");
     learner.write("echo.py", "#!/usr/bin/env python3\ndef (");
@@ -118,7 +118,7 @@ Deno.test(
 
 Deno.test(
   "stage: in real time, a node that never retries fails 3c, and the reference passes",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async () => {
     using wrong = new Learner("python");
     wrong.write(
@@ -143,7 +143,7 @@ Deno.test(
 
 Deno.test(
   "workflow: its commands recheck the passed stages",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     archiveInstallation(learner.root);

@@ -65,7 +65,7 @@ Deno.test("watch: a change cancels the check before the next one starts", async 
 
 Deno.test({
   name: "watch: a save that passes moves on, and Ctrl-C ends the command",
-  ...needs("TRIES=all"),
+  ...needs("slow"),
   async fn() {
     using learner = new Learner("typescript");
     learner.write("echo.ts", "(");

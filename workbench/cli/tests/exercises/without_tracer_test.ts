@@ -55,7 +55,7 @@ async function expectStage(
 
 Deno.test(
   "without the tracer: TypeScript",
-  needs("cc", "TRIES=all"),
+  needs("cc", "slow"),
   async () => {
     using learner = new Learner("typescript");
     await expectStage(learner, "1", read("unique_ids.ts"), "failing");
@@ -69,7 +69,7 @@ Deno.test(
 
 Deno.test(
   "without the tracer: Python",
-  needs("cc", "python3", "TRIES=all"),
+  needs("cc", "python3", "slow"),
   async () => {
     using learner = new Learner("python");
     const wrong = read("examples/broadcast.py");
@@ -81,7 +81,7 @@ Deno.test(
 
 Deno.test(
   "without the tracer: Go",
-  needs("cc", "go", "TRIES=all"),
+  needs("cc", "go", "slow"),
   async () => {
     using learner = new Learner("go");
     const locked = solution("go/locked.go");
@@ -105,7 +105,7 @@ fn main() {
 
 Deno.test(
   "without the tracer: Rust",
-  needs("cc", "cargo", "rustc-wasi-threads", "TRIES=all"),
+  needs("cc", "cargo", "rustc-wasi-threads", "slow"),
   async () => {
     using learner = new Learner("rust");
     // A system root without libraries hides the installed target.
@@ -126,7 +126,7 @@ Deno.test(
 
 Deno.test(
   "without the tracer: the README's commands",
-  needs("cc", "python3", "TRIES=all"),
+  needs("cc", "python3", "slow"),
   async () => {
     using folder = folderWith({});
     Deno.symlinkSync(

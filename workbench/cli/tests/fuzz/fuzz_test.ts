@@ -88,7 +88,7 @@ Deno.test("fuzz: a failure is shrunk, stored with its script and report, and rep
 
 Deno.test(
   "fuzz: the output of each kind of search",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({}, async (folder) => {
       const cases = [
@@ -120,7 +120,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: shards try different runs",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({}, async (folder) => {
       const totals = [];
@@ -138,7 +138,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: a search in which no run is valid has an unknown verdict",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({}, async (folder) => {
       const { code, text } = await glomers(
@@ -175,7 +175,7 @@ const picky = `export default function (node) {
 
 Deno.test(
   "fuzz: a type of request must succeed somewhere in the search, and the summary has its share",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({ "node.ts": picky }, async (folder) => {
       const { code, text } = await glomers(
@@ -190,7 +190,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: --shrink-runs 0 prints a replay command without analyzing the failure",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({}, async (folder) => {
       const { code, text } = await glomers(
@@ -206,7 +206,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: --keep-going groups the failures by kind",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({ "node.ts": picky }, async (folder) => {
       const { code, text } = await glomers(
@@ -234,7 +234,7 @@ const spinner = `export default function (node) {
 
 Deno.test(
   "fuzz: a busy loop is a failure, even after the duration has passed",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({ "node.ts": spinner }, async (folder) => {
       const flags =
@@ -249,7 +249,7 @@ Deno.test(
 
 Deno.test(
   "fuzz: an executable is fuzzed and replayed",
-  needs("linux-x64", "python3", "TRIES=all"),
+  needs("linux-x64", "python3", "slow"),
   () =>
     withStore({}, async (folder) => {
       const flags =
@@ -304,7 +304,7 @@ const NEEDS_PEERS = `export default function (node) {
 
 Deno.test(
   "fuzz: a size that does not start is named, and only a short search is called too short",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({ "node.ts": NEEDS_PEERS }, async (folder) => {
       const search = (flags: string) =>
@@ -354,7 +354,7 @@ export default function (node) {
 
 Deno.test(
   "fuzz: a saved failure fails again after a harmless edit, and says when its steps no longer apply",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withStore({}, async (folder) => {
       const json = async (line: string) =>

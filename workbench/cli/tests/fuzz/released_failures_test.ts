@@ -37,7 +37,7 @@ for (const commit of releases) {
   for (const { workload, program, faults } of searches) {
     Deno.test(
       `released: a ${workload} failure saved by ${commit} still fails`,
-      needs("TRIES=all"),
+      needs("slow"),
       () => {
         using folder = folderWith({});
         const { status, stdout, stderr } = fuzz(folder.path, [
@@ -57,7 +57,7 @@ for (const commit of releases) {
 
 Deno.test(
   "released: failures saved by 1.2.0 pass with a correct node, and share one note",
-  needs("TRIES=all"),
+  needs("slow"),
   () => {
     const saved = Deno.readTextFileSync(
       `${root}tests/released/abb4aac6/saved/broadcast/lost-53b628d8.json`,

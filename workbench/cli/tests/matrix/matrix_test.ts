@@ -1,10 +1,11 @@
 /**
  * Checks that a node gets one verdict on every host and by every route. A cell
- * of the matrix is one behavior on one host by one route.
+ * of the matrix is one behavior on one host by one route. Without `TRIES=all`,
+ * every behavior runs once on every host, and by the other routes on one host.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { assertFileText, needs } from "@glomers/test-support";
+import { assertFileText, needs, pairedWith } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { type BehaviorName, BEHAVIORS } from "./behaviors.ts";
 import { exceptionFor, EXCEPTIONS } from "./exceptions.ts";
@@ -20,8 +21,20 @@ const ONLY = new RegExp(Deno.env.get("MATRIX_ONLY") ?? "");
 /** The number of characters to quote from a command's output. */
 const MAX_QUOTED = 600;
 
+const NAMES = Object.keys(BEHAVIORS) as BehaviorName[];
+
+function takesEveryRoute(name: BehaviorName, host: Host): boolean {
+  // A real process has no search, and an exception may have no failure, so
+  // neither can be the only one to take every route.
+  const ordinary: Host[] = HOSTS.filter((other) =>
+    other !== "process" && !exceptionFor(name, other)
+  );
+  const rivals = ordinary.includes(host) ? ordinary : HOSTS;
+  return pairedWith(NAMES.indexOf(name), rivals).includes(host);
+}
+
 const pairsOn = (hosts: readonly Host[]): Pair[] =>
-  (Object.keys(BEHAVIORS) as BehaviorName[])
+  NAMES
     .flatMap((behavior) => hosts.map((host): Pair => [behavior, host]))
     .filter((pair) => ONLY.test(pair.join(" on ")));
 
@@ -44,11 +57,13 @@ async function assertAgreement(
       for await (const [route, observed] of routes.all()) {
         cells++;
         const [expected, actual] = [verdict, observed].map(formatVerdict);
-        if (actual === expected) continue;
-        disagreements.push(
-          `${name} on ${host} by ${route}: ${actual} instead of ${expected}\n` +
-            observed.text.slice(0, MAX_QUOTED),
-        );
+        if (actual !== expected) {
+          disagreements.push(
+            `${name} on ${host} by ${route}: ${actual} instead of ${expected}\n` +
+              observed.text.slice(0, MAX_QUOTED),
+          );
+        }
+        if (!takesEveryRoute(name, host)) break;
       }
     }
   }
@@ -64,7 +79,7 @@ async function assertAgreement(
 
 Deno.test(
   "matrix: every node gets one verdict on every host and by every route",
-  needs("TRIES=all", "linux-x64", "cc", "clang-wasi", "python3"),
+  needs("slow", "linux-x64", "cc", "clang-wasi", "python3"),
   () => {
     // Real processes mostly wait, so they overlap with the simulations. Lanes
     // that share an iterator divide its work.

@@ -86,7 +86,7 @@ const idOf = (n: number, type: "echo" | "ping" | "ping_ok" | "echo_ok") =>
 
 Deno.test(
   "--break-at finds the first statement that a message runs",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     await using fixture = new Fixture();
     for (
@@ -140,7 +140,7 @@ Deno.test("--break-at distinguishes the messages that a resumed node handles at 
 
 Deno.test(
   "--break-at explains why it cannot pause",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     await using fixture = new Fixture();
     const refusal = (id: number, ...flags: string[]) =>
@@ -201,7 +201,7 @@ for (const isBundled of [false, true]) {
   const name = isBundled ? "the bundle" : "the source";
   Deno.test(
     `a debugger pauses in the user's code and resumes the same run (${name})`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       await using fixture = new Fixture();
       const run = fixture.run();

@@ -48,7 +48,7 @@ const FLAGS = "-w echo --node-count 1 --time-limit 1";
 
 Deno.test(
   "hints: a valid test leads to a simulation",
-  needs("linux-x64", "python3", "TRIES=all"),
+  needs("linux-x64", "python3", "slow"),
   () => {
     const first = `test ${FLAGS} --bin 'my node.py' --no-report`;
     const [_, next] = followHints(first, 'body["echo"]', [0, 0]);
@@ -58,7 +58,7 @@ Deno.test(
 
 Deno.test(
   "hints: a failed challenge leads to a search, a replay and a shrunk run",
-  needs("linux-x64", "python3", "TRIES=all"),
+  needs("linux-x64", "python3", "slow"),
   () => {
     const first = "1 --time-limit 1 --bin 'my node.py'";
     const [_, search, replay, shrink] = followHints(first, "1", [1, 1, 1, 1]);
@@ -70,7 +70,7 @@ Deno.test(
 
 Deno.test(
   "hints: a script given to --program is replayed with --bin",
-  needs("linux-x64", "python3", "TRIES=all"),
+  needs("linux-x64", "python3", "slow"),
   () => {
     const first = `simulate ${FLAGS} --program 'my node.py' --seeds 1`;
     const [_, replay] = followHints(first, "1", [1, 1]);
@@ -96,7 +96,7 @@ for (
 ) {
   Deno.test(
     `hints: the native build with ${tool} produces the suggested executable`,
-    needs(tool, "TRIES=all"),
+    needs(tool, "slow"),
     () => {
       using folder = folderWith(files);
       const build = nativeBuildOf(join(folder.path, source)) ?? assert.fail();

@@ -56,7 +56,7 @@ Deno.test("python: a replay names its host, and an earlier one is traced", () =>
 
 Deno.test(
   "python: the host controls a script",
-  needs("python3", "TRIES=all"),
+  needs("python3", "slow"),
   async (t) => {
     await using pool = openPool();
     await using other = openPool();
@@ -128,7 +128,7 @@ Deno.test(
 
 Deno.test(
   "python: an uncontrolled run is stored as a run of the tracer",
-  needs("python3", "linux-x64", "TRIES=all"),
+  needs("python3", "linux-x64", "slow"),
   async () => {
     await using pool = openPool();
     const countInits = (journal: string) => journal.split("init_ok").length;

@@ -98,7 +98,7 @@ Deno.test("sweep: long and hostile names stay text, and fit the terminal", async
 
 Deno.test(
   "sweep: on every host, a run has the figures of its replay",
-  needs("TRIES=all", "python3", "go", "linux-x64"),
+  needs("slow", "python3", "go", "linux-x64"),
   async () => {
     using folder = folderWith({});
     const programs = [
@@ -135,7 +135,7 @@ Deno.test(
 
 Deno.test(
   "sweep: in a project, failed runs exit with 0, and a broken program with 2",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     const unsolved = await learner.glomers("sweep 1 --seeds 1 --no-report");
@@ -148,7 +148,7 @@ Deno.test(
 
 Deno.test(
   "sweep: Ctrl-C keeps the finished rows in every output",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = folderWith({
       "node.ts": `export default function (node) {

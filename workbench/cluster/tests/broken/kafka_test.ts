@@ -116,7 +116,7 @@ for (const [name, program] of Object.entries(correctNodes)) {
 
 Deno.test(
   "kafka: the final phase is long enough to poll a long log one message at a time",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const program = correctNodes["polls of one message"];
     const { valid, explanation } = await run(program, longLogFlags);
@@ -135,7 +135,7 @@ for (
   const seconds = flags === "" ? sized({ quick: 2, full: 5 }) : 5;
   Deno.test(
     `kafka: ${name}: ${anomaly}`,
-    needs(flags === longLogFlags && "TRIES=all"),
+    needs(flags === longLogFlags && "slow"),
     async () => {
       const { valid, workload, explanation, history } = await run(
         program,

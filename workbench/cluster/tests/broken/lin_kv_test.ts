@@ -11,7 +11,7 @@ import {
   proxy,
   singleNodeStore,
 } from "@glomers/test-support/nodes";
-import { triedOf } from "@glomers/test-support";
+import { triedSeeds } from "@glomers/test-support";
 
 function run(program: Program, seed: string, ...flags: string[]) {
   return simulate(
@@ -70,7 +70,7 @@ for (const answer of ["error 20", "null"] as const) {
 
 for (const flags of ["", "--nemesis partition,pause,kill", "--p-loss 0.1"]) {
   Deno.test(`lin-kv: a proxy of a linearizable store passes ${flags}`, async () => {
-    for (const seed of triedOf(["1", "2", "3"])) {
+    for (const seed of triedSeeds(["1", "2", "3"])) {
       const result = await run(
         proxy((node) => node.linKv),
         seed,

@@ -53,7 +53,7 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
     const isSlow = workload === "txn-list-append" && node.name === "fractured";
     Deno.test(
       `${workload}: a node with ${node.name} is caught: ${anomaly}`,
-      needs(isSlow && "TRIES=all"),
+      needs(isSlow && "slow"),
       async () => {
         const result = await run(
           node(),

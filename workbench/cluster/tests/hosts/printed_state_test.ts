@@ -130,7 +130,7 @@ Deno.test("printed state: any text is read exactly or rejected as malformed", ()
 
 Deno.test(
   "printed state: fuzz shows what an executable changed, and notes an unknown kind",
-  needs("linux-x64", "python3", "TRIES=all"),
+  needs("linux-x64", "python3", "slow"),
   async () => {
     using folder = folderWith({
       "node.py": pythonNode(

@@ -24,7 +24,7 @@ async function run(program: Program | Behavior, flags: string) {
 
 Deno.test(
   "log limit: it ends a program that logs in an endless loop",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const line = "x".repeat(MIB);
     const { valid, finding, logged } = await run((node) => {
@@ -42,7 +42,7 @@ Deno.test(
 
 Deno.test(
   "log limit: it grows with the length of a run",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const line = "x".repeat(2 * MIB);
     const { valid, finding, logged } = await run((node) => {
@@ -56,7 +56,7 @@ Deno.test(
 
 Deno.test(
   "log limit: it ends a module that logs without newlines",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { valid, finding, logged } = await run(
       "log",
@@ -79,7 +79,7 @@ Deno.test("memory limit: it applies to all modules together, repeatably", async 
 
 Deno.test(
   "memory limit: a killed module releases its memory",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { valid, finding, history } = await run(
       "hoard",

@@ -16,6 +16,7 @@ import { type Ending, type FaultOperation } from "../../nemeses/nemesis.ts";
 import { type History, NEMESIS } from "@glomers/checkers/history";
 import { type RpcResult } from "../../network/rpc_client.ts";
 import { runTest } from "@glomers/store/run";
+import "@glomers/test-support/system"; // for its temporary store
 import { simulate } from "../../run/run.ts";
 import { SeedPool } from "@glomers/search/pool";
 import { reduceFailure, sizeOfFailure } from "@glomers/search/explain";
@@ -156,7 +157,7 @@ Deno.test("membership: a program without support gets one request and a note, an
 
 Deno.test(
   "membership: faults can be omitted individually, so a failure shrinks to one fault",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const folder = await Deno.makeTempDir();
     const path = `${folder}/forgetful.ts`;
@@ -190,7 +191,7 @@ Deno.test(
 
 Deno.test(
   "membership: the nemesis also works with real processes",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const { valid, explanation, faultCounts } = await runTest(
       parseTestOptions(flags(

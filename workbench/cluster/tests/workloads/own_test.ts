@@ -74,7 +74,7 @@ const simulated = "--time-limit 5 --rate 20 --node-count 3 --nemesis " +
 
 Deno.test(
   "custom workload: simulate accepts the example node and rejects its buggy variants",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = await folder();
     const simulate = (program: string, more: string) =>
@@ -124,7 +124,7 @@ Deno.test(
 
 Deno.test(
   "custom workload: test runs it against real processes",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = await folder({
       "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
@@ -204,7 +204,7 @@ Deno.test("custom workload: a checker can describe the faults during an operatio
 
 Deno.test(
   "doc: a custom workload is described from its file",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = await folder();
     const { out } = await workbench(cwd, "doc ./max_register.ts");
@@ -223,7 +223,7 @@ Deno.test(
 
 Deno.test(
   "help: the flags of built-in and custom workloads are listed",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = await folder();
     const help = async (args: string) => (await workbench(cwd, args)).out;

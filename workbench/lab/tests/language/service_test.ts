@@ -20,7 +20,7 @@ async function load(): Promise<LanguageQueries> {
 }
 
 function test(name: string, check: (language: LanguageQueries) => void): void {
-  Deno.test(`language: ${name}`, needs("TRIES=all"), async () => {
+  Deno.test(`language: ${name}`, needs("slow"), async () => {
     check(await (loading ??= load()));
   });
 }

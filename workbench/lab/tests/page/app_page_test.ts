@@ -138,7 +138,7 @@ testRun(
       },
     );
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 /** An infinite loop that sleeps instead of using the CPU. */
@@ -213,7 +213,7 @@ testRun(
       });
     }
   },
-  { ...needs("TRIES=all"), before: inWorkers("") },
+  { ...needs("slow"), before: inWorkers("") },
 );
 
 testRun(
@@ -244,7 +244,7 @@ testRun(
       await page.getByRole("alert").waitFor({ state: "detached" });
     }
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testRun(
@@ -269,7 +269,7 @@ testRun(
       "a typing error was overwritten",
     );
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testRun(
@@ -280,7 +280,7 @@ testRun(
     assert.equal(await page.getByRole("alert").count(), 0);
   },
   // The delay is longer than the inactivity timeout.
-  { before: inWorkers("rest(6000);"), ...needs("TRIES=all") },
+  { before: inWorkers("rest(6000);"), ...needs("slow") },
 );
 
 testRun(
@@ -294,6 +294,6 @@ testRun(
     before: inWorkers(`addEventListener("message", ({ data }) => {
       if (data.id === 1) rest(60_000);
     });`),
-    ...needs("TRIES=all"),
+    ...needs("slow"),
   },
 );

@@ -63,7 +63,7 @@ testPage("a check reports errors, wrong replies and passes", async (t) => {
     await page.locator(".check-console .entry").first().waitFor();
   });
   assert.deepEqual(shown.problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage("a check explains why five retries fail stage 3c", async (t) => {
   await using site = new Site();
@@ -99,4 +99,4 @@ testPage("a check explains why five retries fail stage 3c", async (t) => {
     await check(page, "export default function () { for (;;); }");
     await resultOf(page).getByRole("alert").getByText("line 1").waitFor();
   });
-}, needs("TRIES=all"));
+}, needs("slow"));

@@ -167,7 +167,7 @@ testRun(
       },
     );
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testRun(
@@ -190,5 +190,5 @@ testRun(
     await page.locator("details.log pre").getByText(/n0: .*Please echo \d+/)
       .waitFor();
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -28,7 +28,7 @@ const test = (
       await act(page);
     },
     // Bundling the editor takes longer than most test files.
-    { ...settings, ...needs("TRIES=all") },
+    { ...settings, ...needs("slow") },
   );
 
 const inlineError = (page: Page) => page.locator(".sentence");

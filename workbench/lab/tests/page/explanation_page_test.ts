@@ -95,4 +95,4 @@ testPage("the report and the lab show the terminal's path", async (t) => {
     await assertSamePath(page, text, verbose);
   });
   assert.deepEqual(shown.problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));

@@ -56,7 +56,7 @@ testPage(
     await page.locator(".signature").waitFor({ state: "detached" });
     assert.deepEqual(shown.problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(
@@ -69,7 +69,7 @@ testPage(
     await shown.page.getByRole("status").getByText("damaged file").waitFor();
     await passCheck(shown.page);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(
@@ -104,5 +104,5 @@ testPage(
     const note = page.locator(".check-result p", { hasText: "See line" });
     assert.match(await note.innerText(), /"replicate"\. See line 6\.$/);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -111,7 +111,7 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
         .evaluate((bar) => getComputedStyle(bar).backgroundColor);
     assert.notEqual(await colorOf("msgsPerOp"), await colorOf("max"));
   });
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage("an exercise has room to write on a small screen", async (t) => {
   await using site = new Site();
@@ -151,4 +151,4 @@ testPage("an exercise has room to write on a small screen", async (t) => {
     await click("Show task");
     await page.locator(".exercise-task").waitFor();
   });
-}, needs("TRIES=all"));
+}, needs("slow"));

@@ -225,5 +225,5 @@ testRun(
       assert.ok(height >= 300, `${height} px`);
     });
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -29,5 +29,5 @@ testRun(
     await seek(page, 0.25);
     await picture.locator("[data-node=n1][data-status=down]").waitFor();
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

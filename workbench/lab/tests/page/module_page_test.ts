@@ -158,5 +158,5 @@ testRun(
       },
     );
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

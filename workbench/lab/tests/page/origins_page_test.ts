@@ -84,5 +84,5 @@ testRun(
       assert.equal(answer.failure.line, 2);
     });
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -54,5 +54,5 @@ testPage(
         }
       },
     ),
-  needs("TRIES=all"),
+  needs("slow"),
 );

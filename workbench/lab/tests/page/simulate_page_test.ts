@@ -174,7 +174,7 @@ testRun(
       },
     );
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testRun(
@@ -190,7 +190,7 @@ testRun(
     }`);
     await page.getByRole("spinbutton", { name: "Runs" }).waitFor();
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testRun(
@@ -223,7 +223,7 @@ testRun(
       .waitFor();
   },
   {
-    ...needs("TRIES=all"),
+    ...needs("slow"),
     // Shorten the inactivity timeout from 10 s to 2 s.
     before: inWorkers("") +
       "const wait = setTimeout; globalThis.setTimeout = (f, ms, ...more) => " +

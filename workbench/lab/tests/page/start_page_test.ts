@@ -107,5 +107,5 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

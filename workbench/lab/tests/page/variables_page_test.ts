@@ -48,5 +48,5 @@ testRun(
       assert.deepEqual(await findLowContrastText(page), []);
     }
   },
-  { viewport: { width: 1280, height: 720 }, ...needs("TRIES=all") },
+  { viewport: { width: 1280, height: 720 }, ...needs("slow") },
 );

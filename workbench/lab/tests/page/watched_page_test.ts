@@ -59,7 +59,7 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 /** The code of a worker that has no guard, and therefore the real `fetch`. */
@@ -108,5 +108,5 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -253,5 +253,5 @@ testRun(
   async (page, t) => {
     for (const [name, act] of steps) await t.step(name, () => act(page));
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -44,7 +44,7 @@ async function errorOutput(store: string, ...args: readonly string[]) {
 // The command first builds four bundles, which takes long in a new clone.
 Deno.test(
   "lab: prints its URL, serves requests and stops on Ctrl-C",
-  needs("TRIES=all"),
+  needs("slow"),
   async (t) => {
     await withStore(workbenchRunFiles(), async (store) => {
       const child = lab(store, "--port", "0").spawn();

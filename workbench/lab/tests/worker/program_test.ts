@@ -15,7 +15,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { journalLine } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
-import { loadWording, triedOf } from "@glomers/test-support";
+import { loadWording, triedOf, triedSeeds } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -54,7 +54,7 @@ async function journals(
 ) {
   const sha = createHash("sha256");
   let count = 0;
-  for (const seed of triedOf(["text/1", "text/2", "text/3"])) {
+  for (const seed of triedSeeds(["text/1", "text/2", "text/3"])) {
     const options = parseTestOptions(
       ["--bin", "-", ...words, "--seed", seed, "--time-limit", "4"],
     );

@@ -141,7 +141,7 @@ Deno.test("checkStage: an aborted check rejects", async () => {
 
 Deno.test(
   "checkStage: a failure says whether fly.io's test accepts it",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const neverReplicates = await programAt("lessons/txn/your_own.ts");
     const stricter = await check(fewSeeds("6b"), neverReplicates);

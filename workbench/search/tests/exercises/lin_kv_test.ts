@@ -13,7 +13,7 @@ async function anomaliesOf(
   seeds: number = stage.seeds,
 ): Promise<readonly string[] | undefined> {
   return (await firstFailure(stage, await programAt(program), seeds))
-    ?.kinds;
+    ?.verdict.kinds;
 }
 
 Deno.test("lin-kv exercise: the starter fails the first stage", async () => {

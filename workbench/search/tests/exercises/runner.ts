@@ -9,9 +9,14 @@ import { findStage, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { simulate } from "@glomers/cluster/run";
 import { inOrder, runOne, type Seeds } from "../../seeds.ts";
-import { failsStage, seedCount } from "../../exercises/check_stage.ts";
+import {
+  failsStage,
+  scripted,
+  seedCount,
+} from "../../exercises/check_stage.ts";
 import { stageJob } from "../../exercises/stage_jobs.ts";
 import { type SeedJob, type Verdict, verdictOf } from "../../verdict.ts";
+import { type FailingRun } from "../../shrink/failing_run.ts";
 
 async function perform(
   program: Program,
@@ -64,8 +69,13 @@ export function stageNamed(id: string): Stage {
   return found.stage;
 }
 
+/** Stages with limits measure a large cluster, and 7b has long runs. */
+export const isLong = (stage: Stage): boolean =>
+  stage.benchmark.limits !== undefined || stage.id === "7b";
+
 /**
- * Returns the verdict of a stage's first failing run, if there is one.
+ * Returns a stage's first failing run, if there is one. A second call repeats no
+ * run.
  *
  * @param count the number of runs; by default, those that even executables get
  */
@@ -73,12 +83,14 @@ export async function firstFailure(
   stage: Stage,
   program: Program,
   count: number = seedCount(stage, true),
-): Promise<Verdict | undefined> {
+): Promise<FailingRun | undefined> {
   const runner = cachingRunnerOf(program);
   for (let number = 1; number <= count; number++) {
     const job = stageJob(stage, "node.ts", number);
     const verdict = await runOne(runner, job) ?? assert.fail();
-    if (failsStage(verdict, number)) return verdict;
+    if (failsStage(verdict, number)) {
+      return { run: scripted(job, verdict), verdict };
+    }
   }
   return undefined;
 }

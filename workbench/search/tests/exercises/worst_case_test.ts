@@ -44,7 +44,7 @@ for (const { exercise, stage } of allStages) {
   ) {
     Deno.test(
       `worst case of ${stage.id}: "${name}" passes`,
-      needs(name !== reference.name && "TRIES=all"),
+      needs(name !== reference.name && "slow"),
       async () => {
         for await (const { valid, explanation } of worstCases(stage, program)) {
           assert.equal(valid, true, explanation.join("\n"));

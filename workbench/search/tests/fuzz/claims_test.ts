@@ -59,7 +59,7 @@ for (const [flags, expected] of Object.entries(claims)) {
     `fuzz claims: ${flags} permits exactly these faults: ${
       expected.join(", ") || "none"
     }`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       assert.deepEqual(
         faultsIn(await runsOf(counter, `-w g-counter ${flags}`, 40)),
@@ -109,7 +109,7 @@ Deno.test("fuzz claims: chosen drops stay within the loss rate, and delays are b
 
 Deno.test(
   "fuzz claims: a majority of the nodes is never asked to leave",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const sizes = new Set<number>();
     for (

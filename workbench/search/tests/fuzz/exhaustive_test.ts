@@ -151,7 +151,7 @@ const tinyCases: readonly [string, Program, string, Partial<Bounds>][] = [
 for (const [name, program, flags, bounds] of tinyCases) {
   Deno.test(
     `exhaustive: the reduction keeps every outcome, with ${name}`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       const reduced = await explore(program, flags, bounds, {
         ignoresFailures: true,

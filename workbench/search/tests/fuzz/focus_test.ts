@@ -134,7 +134,7 @@ function recovering(onOldState: (time: number) => void): Program {
 
 Deno.test(
   "focus: a chain answers a second recovery with the first, and then isolates a node",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     let exposures = 0;
     const jobs = jobsWith(

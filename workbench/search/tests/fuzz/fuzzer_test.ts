@@ -55,7 +55,7 @@ const clientEvents = ({ history }: Simulation) =>
 for (const [name, program, flags] of subjects) {
   Deno.test(
     `fuzzer: the recorded script reproduces every message of a run of ${name}`,
-    needs(name === "Kafka" && "TRIES=all"),
+    needs(name === "Kafka" && "slow"),
     async () => {
       let steps = 0;
       for (let number = 1; number <= sized({ quick: 3, full: 100 }); number++) {
@@ -149,7 +149,7 @@ const watchful = (timeout: number): Program => (node) => {
 
 Deno.test(
   "fuzzer: the faults follow the program's own timeout",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     for (const timeout of [150, 2000]) {
       const [first, second, ...later] = await search(

@@ -40,7 +40,7 @@ Deno.test({
 
 Deno.test(
   "seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const [waiting, looping, idle] = await Promise.all([
       reachesLimit("exec sleep 2", 1),
@@ -55,7 +55,7 @@ Deno.test(
 Deno.test({
   name:
     "seeds: the stopwatch counts an abandoned run, and the pool stays usable",
-  ...needs("linux", "TRIES=all"),
+  ...needs("linux", "slow"),
 }, async () => {
   using folder = folderWith({
     "node.js": `export default (node) => node.serve("echo", {

@@ -7,7 +7,7 @@ import { needs } from "@glomers/test-support";
 
 Deno.test(
   "a worker that saves memory performs the same run as any other",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const program = fileURLToPath(
       new URL("../../../../echo.ts", import.meta.url),

@@ -75,7 +75,7 @@ Deno.test("internal errors: a worker that cannot start gives no verdict", async 
 
 Deno.test(
   "internal errors: a denied import is a limit of the simulation",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using other = folderWith({ "late.js": "export {};" });
     await assert.rejects(

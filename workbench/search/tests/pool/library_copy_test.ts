@@ -133,7 +133,7 @@ for (
 ) {
   Deno.test(
     `library copy: an edited copy that is imported ${how} is simulated`,
-    needs(how !== "by name" && "TRIES=all"),
+    needs(how !== "by name" && "slow"),
     async () => {
       const { valid, text } = await runEcho(imports, copyWith(additions));
       assert.equal(valid, false);
@@ -144,7 +144,7 @@ for (
 
 Deno.test(
   "library copy: a harmless edit changes no message, variable or line",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const imports = 'import type { Node } from "glomers";';
     const edited = await runEcho(
@@ -170,7 +170,7 @@ Deno.test("library copy: an exception in the copy is the node's failure", async 
 
 Deno.test(
   "library copy: stages and searches use an edited copy, and name it once",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
@@ -199,7 +199,7 @@ const releases = [...Deno.readDirSync(`${INSTALLATION}tests/released`)]
 for (const commit of releases) {
   Deno.test(
     `library copy: that of ${commit} is simulated until it is overwritten`,
-    needs("TRIES=all"),
+    needs("slow"),
     async () => {
       const imports = 'import "./helper/maelstrom.ts";';
       const old = copyOfRelease(commit);

@@ -49,7 +49,7 @@ Deno.test("packages: they see each run's arguments and variables, and their file
 
 Deno.test(
   "packages: they can require JSON, and compile WebAssembly in a handler",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using folder = projectWith(`
     const { name } = require("./package.json");
@@ -68,7 +68,7 @@ Deno.test(
 
 Deno.test(
   "packages: a refusal names the package and the call",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const calls = [[
       'require("fs").readFileSync(__dirname + "/../../../secret")',
@@ -87,7 +87,7 @@ Deno.test(
 
 Deno.test(
   "packages: state that changes a valid run is reported",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     for (const step of [0, 1]) {
       using folder = projectWith(
@@ -174,7 +174,7 @@ export default function program(node) {
 
 Deno.test(
   "packages: Yjs, Automerge and debug replay after other seeds",
-  needs("node", "TRIES=all"),
+  needs("node", "slow"),
   async () => {
     using folder = folderWith({ "package.json": '{"type":"module"}' });
     const { code, text } = await shell(

@@ -37,7 +37,7 @@ const runs = [
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
   Deno.test(
     `released: a run of ${of} renders fully and keeps its verdict, ${name}`,
-    needs(i > 0 && "TRIES=all"),
+    needs(i > 0 && "slow"),
     async () => {
       const folder = `${root}tests/released/${of}/${name}`;
       const run = await readStoredRun(folder);

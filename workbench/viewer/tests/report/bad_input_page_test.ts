@@ -83,7 +83,7 @@ testPage(
     assert.equal(first, "Latency");
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(
@@ -104,7 +104,7 @@ testPage(
       .waitFor();
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage("bad input: a run with 200 nodes is rendered", async () => {
@@ -118,7 +118,7 @@ testPage("bad input: a run with 200 nodes is rendered", async () => {
   await page.locator(".terms").getByText(/\b200\b/).waitFor();
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
   assert.deepEqual(problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 for (
   const [what, change, hasNote] of [
@@ -157,7 +157,7 @@ for (
       }
       assert.deepEqual(problems, []);
     },
-    needs("TRIES=all"),
+    needs("slow"),
   );
 }
 
@@ -175,7 +175,7 @@ testPage("bad input: a run without operations is rendered", async () => {
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
   for (const tab of await page.getByRole("tab").all()) await tab.click();
   assert.deepEqual(problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage(
   "bad input: a truncated or edited report shows an error",
@@ -206,7 +206,7 @@ testPage(
       await shown.page.locator(notice).waitFor();
     }
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(
@@ -237,7 +237,7 @@ testPage(
       await shown.page.getByRole("alert").waitFor();
     }
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(

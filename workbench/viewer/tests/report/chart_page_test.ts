@@ -41,7 +41,7 @@ testPage(
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage(
@@ -76,5 +76,5 @@ testPage(
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -76,6 +76,6 @@ for (const { model, events, seen } of cases) {
       }
       assert.deepEqual(shown.problems, []);
     },
-    needs("TRIES=all"),
+    needs("slow"),
   );
 }

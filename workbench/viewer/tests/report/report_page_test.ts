@@ -188,7 +188,7 @@ testPage(
     assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 test("on a phone, the cluster precedes the timeline and nothing overflows the page", async () => {
@@ -231,7 +231,7 @@ testPage(
     await selectionPanel(page).locator("[data-f=echo]").waitFor();
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 // --------------------------------------------------------- all workloads

@@ -34,5 +34,5 @@ testPage(
     assert.doesNotMatch(text, /NaN|\?|nodes/);
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -83,5 +83,5 @@ testPage(
     );
     assert.deepEqual([...problems, ...await findLowContrastText(page)], []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -83,7 +83,7 @@ for (const language of languages) {
 
   Deno.test(
     `the ${title} library has the calls of the tasks`,
-    needs(...TOOLS_BY_LANGUAGE[id], "TRIES=all"),
+    needs(...TOOLS_BY_LANGUAGE[id], "slow"),
     async () => {
       const expressions = requests.flatMap((request) => {
         const { code, description } = libraryCall(request, id);

@@ -12,7 +12,7 @@ import { type Verdict } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
 import { fixture, TemporaryProject } from "./project.ts";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 type Body = Readonly<Record<string, unknown>>;
 
@@ -45,6 +45,8 @@ const DIALECTS: Readonly<Record<string, Dialect>> = {
   },
 };
 
+/** Whether Cargo optimizes, as it does for a learner. */
+const IS_OPTIMIZED = sized({ quick: false, full: true });
 const SOLVED_STAGES = ["3c", "4"];
 const SEEDS = ["1", "2", "3"];
 const INIT: Body = { type: "init", node_id: "n0", node_ids: ["n0"] };
@@ -109,7 +111,7 @@ for (const language of languages.filter(({ toolchain }) => toolchain)) {
   const { id, title } = language;
   const { bug, lint, imports } = DIALECTS[id];
   const tools = ["linux-x64", ...TOOLS_BY_LANGUAGE[id]] as const;
-  const slow = needs(...tools, "TRIES=all");
+  const slow = needs(...tools, "slow");
 
   Deno.test(`each ${title} starter names its first stage`, () => {
     using project = new TemporaryProject(language);
@@ -119,38 +121,13 @@ for (const language of languages.filter(({ toolchain }) => toolchain)) {
     }
   });
 
-  Deno.test(`the ${title} library`, slow, async (t) => {
+  Deno.test(`the ${title} project and its library`, slow, async (t) => {
     using project = new TemporaryProject(language);
-    project.skipOptimization();
-    const starter = project.readSource("echo");
-
-    for (const { id: exercise } of exercises) {
-      await t.step(`runs the README's example in ${exercise}`, async () => {
-        const provided = project.readSource(exercise).match(imports) ?? [];
-        // The first replacement inserts all of the starter's imports.
-        const source = project.readExample(id)
-          .replace(imports, () => provided.splice(0).join(""));
-        const program = await project.build(exercise, source);
-        const { status, stderr, reply } = exchange(program, PING);
-        assert.equal(status, 0, stderr);
-        assert.deepEqual(reply, { type: "ping_ok", in_reply_to: 2, length: 2 });
-      });
-    }
-
-    await t.step("stops and prints a bug in a handler", async () => {
-      const source = starter.replace(/(#|\/\/) Request:.*/, bug);
-      const program = await project.build("echo", source);
-      const ended = await crash(program, { type: "echo", echo: 1 });
-      const stderr = new TextDecoder().decode(ended.stderr);
-      assert.equal(ended.success, false);
-      assert.notEqual(ended.signal, "SIGTERM", "the node kept running");
-      assert.match(stderr, /planted bug/);
-      assert.ok(stderr.includes(basename(language.source("echo"))), stderr);
-    });
-  });
-
-  Deno.test(`the ${title} project`, slow, async (t) => {
-    using project = new TemporaryProject(language);
+    if (!IS_OPTIMIZED) project.skipOptimization();
+    // The steps share the project, so that its dependencies are built once.
+    const starters = Object.fromEntries(
+      exercises.map(({ id }) => [id, project.readSource(id)]),
+    );
 
     await t.step("has no warnings", () => project.assertSucceeds(lint));
 
@@ -177,12 +154,36 @@ for (const language of languages.filter(({ toolchain }) => toolchain)) {
         }
       });
     }
+
+    for (const { id: exercise } of exercises) {
+      await t.step(`runs the README's example in ${exercise}`, async () => {
+        const provided = starters[exercise].match(imports) ?? [];
+        // The first replacement inserts all of the starter's imports.
+        const source = project.readExample(id)
+          .replace(imports, () => provided.splice(0).join(""));
+        const program = await project.build(exercise, source);
+        const { status, stderr, reply } = exchange(program, PING);
+        assert.equal(status, 0, stderr);
+        assert.deepEqual(reply, { type: "ping_ok", in_reply_to: 2, length: 2 });
+      });
+    }
+
+    await t.step("stops and prints a bug in a handler", async () => {
+      const source = starters.echo.replace(/(#|\/\/) Request:.*/, bug);
+      const program = await project.build("echo", source);
+      const ended = await crash(program, { type: "echo", echo: 1 });
+      const stderr = new TextDecoder().decode(ended.stderr);
+      assert.equal(ended.success, false);
+      assert.notEqual(ended.signal, "SIGTERM", "the node kept running");
+      assert.match(stderr, /planted bug/);
+      assert.ok(stderr.includes(basename(language.source("echo"))), stderr);
+    });
   });
 }
 
 Deno.test(
   "the README's example compiles in each TypeScript starter",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     using project = new TemporaryProject(
       languages.find(({ id }) => id === "typescript")!,

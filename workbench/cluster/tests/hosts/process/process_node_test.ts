@@ -146,7 +146,7 @@ Deno.test("process: only the first invalid line is reported", (t) =>
 
 Deno.test(
   "process: input for a node that does not read is buffered up to a limit",
-  needs("TRIES=all"),
+  needs("slow"),
   (t) =>
     withNode("deaf", async (node, events) => {
       assert.equal(await events.type(), "ready");

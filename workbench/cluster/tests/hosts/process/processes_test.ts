@@ -50,6 +50,12 @@ Deno.test({
   },
 });
 
+Deno.test("processes: the run of a test stays out of the user's store", async () => {
+  const { storePath } = await bad("exits");
+  assert.notEqual(read(`${storePath}/results.json`), "");
+  assert.ok(!storePath.startsWith(`${Deno.cwd()}/store/`), storePath);
+});
+
 /** Asserts that a run ended with an error, and returns the error's text. */
 function errorOf({ valid, findings, explanation }: TestResult): string {
   assert.equal(valid, false);
@@ -90,7 +96,7 @@ Deno.test("processes: a message with another node's src ends the run", async () 
 
 Deno.test(
   "processes: a flood ends the run",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     assertMentions(errorOf(await bad("flood")), "n0");
   },

@@ -86,7 +86,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a stopped node does not outlive a killed workbench",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
@@ -108,7 +108,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a looping simulation does not outlive a killed workbench",
-  needs("linux", "TRIES=all"),
+  needs("linux", "slow"),
   () =>
     withCommand(async ({ folder, start }) => {
       const program = `${folder}/loops.ts`;
@@ -189,7 +189,7 @@ for (const [file, commands] of Object.entries(endless)) {
     for (const signal of signals) {
       Deno.test(
         `${name}: ${signal} ends the command and all of its processes`,
-        needs("linux", "TRIES=all"),
+        needs("linux", "slow"),
         () =>
           withCommand(async ({ start }) => {
             const workbench = start(file, splitArguments(flags));

@@ -38,7 +38,7 @@ const SETTINGS = [
 
 Deno.test(
   "call buffer: a Go node has the same run with fewer stops",
-  needs("linux-x64", "go", "TRIES=all"),
+  needs("linux-x64", "go", "slow"),
   async () => {
     const go = RUNTIMES.find(({ name }) => name === "Go")!;
     for (const [seed, flags] of SETTINGS.entries()) {

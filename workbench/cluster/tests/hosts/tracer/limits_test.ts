@@ -67,7 +67,7 @@ for (
     assert.equal(code, 2, text);
     assertMentions(text, cause, "node n0");
     assert.match(text, new RegExp(` test .*--bin .*-- ${scenario}`));
-  }, needs("TRIES=all"));
+  }, needs("slow"));
 }
 
 for (
@@ -85,7 +85,7 @@ for (
       assert.equal(code, exitCode, text);
       assert.equal(/vmsplice/.test(text), namesCall, text);
     },
-    needs(scenario !== "needs-splice" && "TRIES=all"),
+    needs(scenario !== "needs-splice" && "slow"),
   );
 }
 
@@ -107,14 +107,14 @@ for (const signal of ["SIGKILL", "SIGINT"] as const) {
     assert.equal(success, false);
     assert.equal(pids.length, 2);
     await until("the traced processes have ended", () => !pids.some(isAlive));
-  }, needs(signal === "SIGINT" && "TRIES=all"));
+  }, needs(signal === "SIGINT" && "slow"));
 }
 
 testWithC("tracer: a run works under Docker's seccomp profile", async () => {
   const launcher = [compiled("container"), "docker"];
   const { code, text } = await simulate("exec-in-thread", launcher);
   assert.equal(code, 0, text);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testWithC("tracer: a system that forbids ptrace exits with 2", async () => {
   const launcher = [compiled("container"), "no-ptrace"];
@@ -122,4 +122,4 @@ testWithC("tracer: a system that forbids ptrace exits with 2", async () => {
   assert.equal(code, 2, text);
   assertMentions(text, "does not allow ptrace", "node n0");
   assert.match(text, / test .*--bin /);
-}, needs("TRIES=all"));
+}, needs("slow"));

@@ -10,14 +10,14 @@ import { type DataLoss } from "../../../disk/data_loss.ts";
 import { type KillKind } from "../../../disk/kill_kind.ts";
 import { Packet } from "../../../network/journal.ts";
 import { LogBudget } from "../../../hosts/output/log_limit.ts";
-import { sized } from "@glomers/test-support";
+import { listed } from "@glomers/test-support";
 
 // cspell:ignore xyyyyyy
 
 /** The number of nodes, each of which draws its own outcome. */
-const NODES = sized({ quick: 8, full: 24 });
+const NODES = listed({ quick: 8, all: 24 });
 /** The same number for the file systems that have more outcomes. */
-const MORE_NODES = sized({ quick: 20, full: 64 });
+const MORE_NODES = listed({ quick: 20, all: 64 });
 /** The duration of an incarnation, in ms. */
 const UPTIME = 1000;
 /** A flag with which no sync completes before the node is killed. */
@@ -194,9 +194,9 @@ const NAMED_RULES: readonly (readonly [string, string, string[], string[]])[] = 
 ];
 
 for (
-  const [name, operations, onExt4, others] of sized({
+  const [name, operations, onExt4, others] of listed({
     quick: NAMED_RULES.slice(0, 2),
-    full: NAMED_RULES,
+    all: NAMED_RULES,
   })
 ) {
   testWithC(`power failure: ext4 and posix after ${name}`, async () => {

@@ -9,11 +9,11 @@ import {
   RUNTIMES,
   tracedRun,
 } from "@glomers/test-support/system";
-import { needs } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 /** The number of seeds within which a planted bug must be found. */
 const SEARCHED_SEEDS = 10;
-const REPLAYED_SEEDS = 20;
+const REPLAYED_SEEDS = sized({ quick: 4, full: 20 });
 /** The number of faults that a correct node must be shown to tolerate. */
 const MIN_FAULTS = 2;
 
@@ -81,7 +81,7 @@ async function loadCore(): Promise<AsyncDisposable> {
 
 for (const runtime of RUNTIMES) {
   const { name } = runtime;
-  const slow = needs(...runtime.tools, "TRIES=all");
+  const slow = needs(...runtime.tools, "slow");
   // By default, a behavior is tested in one runtime that needs no compiler.
   const quickIn = (chosen: RuntimeName) =>
     name === chosen ? needs(...runtime.tools) : slow;
@@ -151,7 +151,7 @@ for (const runtime of RUNTIMES) {
   );
 
   Deno.test(
-    `${name}: ${REPLAYED_SEEDS} seeds replay with the same hash under CPU load`,
+    `${name}: seeds replay with the same hash under CPU load`,
     slow,
     async () => {
       const bases = [

@@ -23,7 +23,7 @@ for (
   const [mode, pragmas] of [
     ["its default mode", ""],
     ["WAL mode", "-- journal_mode=WAL synchronous=FULL"],
-    ...sized({ quick: [], full: ["posix", "ext4"] }).flatMap((name) => [
+    ...["posix", "ext4"].flatMap((name) => [
       [`EXTRA mode on ${name}`, `--file-system ${name} -- synchronous=EXTRA`],
       [
         `WAL mode on ${name}`,
@@ -33,7 +33,7 @@ for (
   ]
 ) {
   const name = `SQLite survives power failures in ${mode}`;
-  Deno.test(name, needs(...NODE.tools, "TRIES=all"), async () => {
+  Deno.test(name, needs(...NODE.tools, "slow"), async () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, explanation, faultCounts } = await run(seed, pragmas);
       assert.equal(valid, true, explanation.join("\n"));

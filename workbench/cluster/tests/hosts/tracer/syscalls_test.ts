@@ -180,7 +180,7 @@ for (
       assert.ok(delays.length >= 8, `${delays}`);
       assert.ok(Math.max(...delays) <= 11, `${delays}`);
     },
-    needs(way !== "poll" && "TRIES=all"),
+    needs(way !== "poll" && "slow"),
   );
 }
 

@@ -34,7 +34,7 @@ const FILES: Readonly<Record<string, string>> = {
 
 Deno.test(
   "a simulated program has the imports, globals and console of a process",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const cwd = await Deno.makeTempDir();
     try {

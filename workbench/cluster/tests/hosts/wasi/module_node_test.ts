@@ -41,7 +41,7 @@ async function withModule(
 
 Deno.test(
   "module: a seed is reproducible even if nodes are killed while they read or wait",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withModule("id", async (run) => {
       const hashes = new Set<string | undefined>();
@@ -68,7 +68,7 @@ for (
 ) {
   Deno.test(
     `module: a misbehaving node gets an explanation (${habit})`,
-    needs("TRIES=all"),
+    needs("slow"),
     () =>
       withModule(habit, async (run) => {
         const { valid, explanation } = await run(
@@ -91,7 +91,7 @@ Deno.test("module: a loop that only yields is a limit of the simulator", async (
 
 Deno.test(
   "module: a node that never waits reaches the time limit without hanging the search",
-  needs("TRIES=all"),
+  needs("slow"),
   () =>
     withModule("spin", async (_, file) => {
       const message = await rejection(() =>
@@ -140,7 +140,7 @@ const simulate = (flags: string, node = program) =>
 Deno.test({
   name:
     "module: a node in C tolerates message loss but loses its values when killed",
-  ...needs("clang-wasi", "TRIES=all"),
+  ...needs("clang-wasi", "slow"),
 }, async () => {
   const run = (faults: string) =>
     simulate(
@@ -157,7 +157,7 @@ function testGo(
   fn: (t: Deno.TestContext) => Promise<void>,
 ): void {
   // Go compiles its standard library on first use, which takes half a minute.
-  Deno.test(`module: ${name}`, needs("go", "TRIES=all"), fn);
+  Deno.test(`module: ${name}`, needs("go", "slow"), fn);
 }
 
 testGo(

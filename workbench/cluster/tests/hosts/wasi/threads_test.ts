@@ -14,7 +14,7 @@ const SOURCE = new URL(
 
 Deno.test(
   "WASI: threads wait in virtual time, in a seeded order",
-  needs("rustc-wasi-threads", "TRIES=all"),
+  needs("rustc-wasi-threads", "slow"),
   async () => {
     using built = buildProgram(
       fileURLToPath(SOURCE),

@@ -10,7 +10,7 @@ import { assertMentions, needs } from "@glomers/test-support";
 type Language = "go" | "rs";
 
 // Go compiles its standard library on first use, which takes half a minute.
-const NEEDS = { go: needs("go", "TRIES=all"), rs: needs("rustc-wasi") };
+const NEEDS = { go: needs("go", "slow"), rs: needs("rustc-wasi") };
 const modules = new Map<Language, WebAssembly.Module>();
 
 function moduleOf(language: Language): WebAssembly.Module {

@@ -30,5 +30,5 @@ testPage(
     await check('node.linKv.cas("missing", 1, 2)', "passed");
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

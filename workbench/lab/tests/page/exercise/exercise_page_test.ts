@@ -155,7 +155,7 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage("exercise: work is not lost or revealed by accident", async (t) => {
@@ -251,4 +251,4 @@ testPage("exercise: work is not lost or revealed by accident", async (t) => {
     await seeCode(page, "does not fit at first");
   });
   assert.deepEqual(problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));

@@ -12,7 +12,7 @@ const ANSWER = "export default (node) => node.serve('echo', " +
 
 Deno.test(
   "in Firefox, the starter fails and an answer passes",
-  needs("TRIES=all", "firefox"),
+  needs("slow", "firefox"),
   async () => {
     const { launch } = await import("puppeteer-core");
     await using site = new Site();

@@ -52,5 +52,5 @@ testPage(
     ]);
     assert.deepEqual(problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -31,7 +31,7 @@ testPage(
     assert(verdict.y + verdict.height <= pane.y + pane.height);
     assert.deepEqual(shown.problems, []);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );
 
 testPage("a phone shows the whole title of the next stage", async () => {
@@ -46,4 +46,4 @@ testPage("a phone shows the whole title of the next stage", async () => {
   const overflow = await page.locator(".exercise-next a")
     .evaluate((link) => link.scrollWidth - link.clientWidth);
   assert.equal(overflow, 0);
-}, needs("TRIES=all"));
+}, needs("slow"));

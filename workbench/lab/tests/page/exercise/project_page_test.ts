@@ -97,10 +97,10 @@ testPage("project: the answers work outside the browser", async (t) => {
 
   await t.step({
     name: "the answers pass their stages",
-    ...needs("TRIES=all"),
+    ...needs("slow"),
     async fn() {
       await succeed('"$GLOMERS" 1 --jobs 1', root);
       await succeed('"$GLOMERS" 3a --jobs 1', root);
     },
   });
-}, needs("unzip", "TRIES=all"));
+}, needs("unzip", "slow"));

@@ -25,7 +25,7 @@ function test(
     await editor(shown.page).waitFor();
     await perform(shown.page, t);
     assert.deepEqual(shown.problems, []);
-  }, needs("TRIES=all"));
+  }, needs("slow"));
 }
 
 const button = (page: Page, name: string): Locator =>

@@ -151,7 +151,7 @@ testPage("a learner steps through a failure", async (t) => {
     assert.equal(JSON.parse(await valueOf(page, "seen")).length, 1);
   });
   assert.deepEqual(shown.problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage("a failure of stage 5b can be inspected", async (t) => {
   await using site = new Site();
@@ -182,7 +182,7 @@ testPage("a failure of stage 5b can be inspected", async (t) => {
     assert.equal(await panelOf(page).count(), 0);
   });
   assert.deepEqual(shown.problems, []);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage("a wrong count does not blame the line that reads it", async () => {
   await using site = new Site();
@@ -191,7 +191,7 @@ testPage("a wrong count does not blame the line that reads it", async () => {
   await check(page, OVERWRITES_COUNT);
   await page.locator("[data-finding=wrong]").waitFor();
   assert.equal(await page.locator(".finding button.link").count(), 0);
-}, needs("TRIES=all"));
+}, needs("slow"));
 
 testPage(
   "a failure opens on the step that overwrote a value",
@@ -204,5 +204,5 @@ testPage(
     assert.match(marked, /await kv\.write/);
     assert.match(await panelOf(page).innerText(), /write/);
   },
-  needs("TRIES=all"),
+  needs("slow"),
 );

@@ -203,7 +203,7 @@ Deno.test("virtual globals", async (t) => {
 
 Deno.test(
   "virtual globals: random values differ between nodes and restarts, and a seed repeats them",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const sources = [
       "Math.random()",
@@ -240,7 +240,7 @@ Deno.test(
 
 Deno.test(
   "virtual globals: a search names a shared package once",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const file = await Deno.makeTempFile({ suffix: ".ts" });
     try {

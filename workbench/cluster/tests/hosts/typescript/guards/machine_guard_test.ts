@@ -300,7 +300,7 @@ Deno.test("machine guard: time zone and language are the same on every machine",
 
 Deno.test(
   "machine guard: a search prints the error once and exits with 2",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const file = await Deno.makeTempFile({ suffix: ".ts" });
     try {

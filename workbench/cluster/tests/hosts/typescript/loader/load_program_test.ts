@@ -223,7 +223,7 @@ for (const [name, files] of Object.entries(programs)) {
 
 Deno.test(
   "loader: any graph of modules is evaluated in the engine's order",
-  needs("TRIES=all"),
+  needs("slow"),
   async () => {
     const SIZE = 5;
     const imports = fc.uniqueArray(fc.nat(SIZE - 1), { maxLength: 3 });
