@@ -3,7 +3,7 @@
 
 # A temporary folder for the whole run.
 work=$(mktemp -d)
-touch "$work"/{counts,failures,times}
+touch "$work"/{counts,failures,slowest,times}
 # The process groups that run steps in the background.
 lanes=()
 
@@ -12,6 +12,12 @@ clean_up() {
   rm -rf "$work"
 }
 trap clean_up EXIT
+
+# Prints the seconds for which the machine's cores have been idle, on Linux.
+idle_seconds() {
+  if [ -e /proc/uptime ]; then awk '{ printf "%d\n", $2 }' /proc/uptime; else echo 0; fi
+}
+idle_at_start=$(idle_seconds)
 
 # Usage: count_in LINE WORD_PATTERN
 count_in() {
@@ -23,12 +29,14 @@ count_in() {
 # failure if it exits with an error or skips a test.
 step() {
   echo "== $*"
-  local log TIMEFORMAT='%R %U %S'
+  local log idle TIMEFORMAT='%R %U %S'
   log=$(mktemp "$work/log.XXXXXX")
+  idle=$(idle_seconds)
   { time "$@" 2>&1 </dev/null; } 2>"$log.time" | tee "$log"
   local status=${PIPESTATUS[0]} line now_failed now_skipped
   tail -n 1 "$log.time" |
-    awk -v name="$*" '{ printf "%5.0f s wall %5.0f s CPU  %s\n", $1, $2 + $3, name }' |
+    awk -v name="$*" -v idle=$(($(idle_seconds) - idle)) \
+      '{ printf "%5.0f s wall %5.0f s CPU %5d s idle  %s\n", $1, $2 + $3, idle, name }' |
     tee -a "$work/times"
   line=$(grep -aE '[0-9]+ passed.* [0-9]+ failed' "$log" | tail -n 1)
   now_failed=$(count_in "$line" failed)
@@ -52,7 +60,7 @@ step() {
 # that other steps leave. Linux may share that time among sessions first, so the
 # steps get a session of their own, whose priority is lowered too.
 in_background() {
-  work=$work setsid nice -n 10 bash -c "$(declare -f count_in step)"'
+  work=$work setsid nice -n 10 bash -c "$(declare -f idle_seconds count_in step)"'
     # Without privileges, this is allowed only ten times per second.
     for _ in 1 2 3; do
       echo 10 2>/dev/null >/proc/self/autogroup && break
@@ -77,8 +85,10 @@ finish() {
   )
   cat "$work/failures"
   echo
-  cat "$work/times"
-  printf '%5d s wall in total\n' "$SECONDS"
+  cat "$work/slowest"
+  sort -rn "$work/times" | awk -v wall=$SECONDS -v idle=$(($(idle_seconds) - idle_at_start)) '
+    { print; cpu += $4 }
+    END { printf "%5d s wall %5d s CPU %5d s idle  in total\n", wall, cpu, idle }'
   echo "$passed passed, $failed failed, $skipped skipped"
   exit $((failed > 0 || passed == 0))
 }

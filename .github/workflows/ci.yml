@@ -5,7 +5,11 @@ on:
   push:
     branches: [main]
   pull_request:
-  workflow_call: # release.yml
+  workflow_call: # full.yml and release.yml
+    inputs:
+      size:
+        description: The first arguments of .ci/run, such as "full 7"
+        type: string
 
 permissions:
   contents: read
@@ -38,7 +42,7 @@ jobs:
         with:
           init-shell: none
       # .ci/install_tools adds Rust and the other tools, with rustup and apt.
-      - run: .ci/run ${{ matrix.job }}
+      - run: .ci/run ${{ inputs.size }} ${{ matrix.job }}
         env:
           COMPILER: current # see .ci/compile
 

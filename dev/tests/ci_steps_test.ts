@@ -59,7 +59,7 @@ Deno.test("CI: the summary repeats the first of many errors", () => {
 Deno.test("CI: the summary has the times of each step", () => {
   assert.match(
     summarize("true").lines[0],
-    /^\d+ s wall +\d+ s CPU +sh -c true$/,
+    /^\d+ s wall +\d+ s CPU +\d+ s idle +sh -c true$/,
   );
 });
 
