@@ -149,3 +149,20 @@ Deno.test(
     assert.match(format(200), /erase #.*\n.*values\[0\] removed \(was 0\)/);
   },
 );
+
+Deno.test("path: a reply stays on its request's line after omitted messages", () => {
+  const [text] = formatExplanation({
+    faults: [],
+    isMinimal: true,
+    randomChoices: [],
+    omittedMessages: 7,
+    timeline: [{ at: 1, text: "n0 → n1 ask", message: 1, to: ["n1"] }, {
+      at: 2,
+      text: "n1 → n0 ask_ok",
+      message: 2,
+      plainReply: { request: 1, label: "ask_ok" },
+      omission: { node: "n0", count: 7, verboseCount: 7 },
+    }],
+  }, { finding: undefined, verbose: false });
+  assert.match(text, /ask ⇒ ask_ok.*7/);
+});

@@ -82,3 +82,12 @@ Deno.test("placement: only the second of two tokens moves, and it can be clicked
     message: 1,
   });
 });
+
+Deno.test("placement: a service's obstacle includes the frame around its name", () => {
+  const widthOf = (name: string): number => {
+    const moment = { ...momentOf([], []), services: [name] };
+    return obstaclesOf(layoutOf(moment, 400, 300), moment, 0)[0].width;
+  };
+  const character = widthOf("seq-kv") - widthOf("seq-k");
+  assert.ok(widthOf("seq-kv") > 7 * character);
+});

@@ -43,3 +43,11 @@ Deno.test("crash: the timeline has the first requests that got no reply", async 
   assert.equal(finding.remarks, undefined);
   verify(completeFindings([finding]));
 });
+
+Deno.test("silence: the count of missing replies is a lower bound if a body is truncated", async () => {
+  const { text } = await diagnosed((node) => {
+    node.onInit(() => node.linKv.write("long", "x".repeat(20_000)));
+    fallsSilent(node);
+  }, "-w echo --node-count 1 --time-limit 2 --availability total --seed 1");
+  assert.match(text, /at least \d+ of these/);
+});
