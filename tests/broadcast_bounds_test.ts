@@ -98,7 +98,7 @@ for (
   });
 }
 
-const BACKLOG = sized({ quick: 2000, full: 12_000 });
+const BACKLOG = listed({ quick: 2000, all: 12_000 });
 
 for (const latency of listed({ quick: [10], all: [10, 500] })) {
   for (const [role, restarted] of [["follower", "n2"], ["root", "n0"]]) {

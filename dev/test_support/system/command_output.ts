@@ -83,6 +83,8 @@ export function normalized(text: string, temporaryFolder?: string): string {
     : text;
   return withoutQuotedRoot(withoutProgress(portable))
     .replaceAll(root, "")
+    // A command in this process prints the way to its temporary store.
+    .replaceAll(/\.\.\/\S*\/(?=store\/)/g, "")
     .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
     .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");

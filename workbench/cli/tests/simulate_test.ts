@@ -37,16 +37,17 @@ const SHRINK = "--shrink --shrink-runs 4000";
 
 /** Runs the command as a subprocess, as a user would. */
 async function inProcesses(args: string) {
+  using folder = folderWith({});
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
       ...LOCK_FLAGS,
       "-A",
-      "glomers.ts",
+      `${root}glomers.ts`,
       "simulate",
       ...splitArguments(args),
     ],
-    cwd: root,
+    cwd: folder.path,
     env: { NO_COLOR: "1" },
   }).output();
   const decoder = new TextDecoder();
@@ -85,7 +86,7 @@ const replayOf = (out: string) =>
 
 Deno.test("simulate: a search without failures exits with 0", async () => {
   const { code, out } = await inProcesses(
-    "-w echo --program echo.ts --node-count 2 --time-limit 2 --seeds 6 --jobs 1 --json",
+    `-w echo --program ${root}echo.ts --node-count 2 --time-limit 2 --seeds 6 --jobs 1 --json`,
   );
   assert.equal(code, 0, out);
   const { valid, stories, cells: [{ seeds, failed }] } = JSON.parse(out);
@@ -148,7 +149,6 @@ Deno.test(
     );
     assert.equal(wrong.code, 1, wrong.out);
     assert.ok(wrong.out.includes(explainHashMismatch(file)), wrong.out);
-    await removeStore(wrong.out);
   },
 );
 
@@ -159,12 +159,7 @@ Deno.test("simulate: a replay command includes a journal hash that matches", asy
   const replay = await simulate(replayOf(out));
   assert.equal(replay.code, 1);
   assert.ok(!replay.out.includes(explainHashMismatch("node.ts")));
-  await removeStore(replay.out);
 });
-
-async function removeStore(out: string): Promise<void> {
-  await Deno.remove(storeOf(out), { recursive: true });
-}
 
 /** Returns the folder that a replay printed. */
 const storeOf = (out: string): string =>
@@ -192,7 +187,6 @@ Deno.test("simulate: a replay leaves a store folder as a real run does", async (
       "journal.jsonl",
     ]
   ) assert.ok(files.includes(name), `${name} is not in ${files}`);
-  await removeStore(out);
 });
 
 Deno.test("simulate: --shrink finds a small run with the same failure", async () => {
@@ -208,7 +202,6 @@ Deno.test("simulate: --shrink finds a small run with the same failure", async ()
   assert.match(replay.out, /^lost\b/);
   const kept = /--keep-ops (\S+)/.exec(small)?.[1] ?? "";
   assert.ok(kept.split(",").length <= 3, `kept ${kept}`);
-  await removeStore(replay.out);
 });
 
 Deno.test("simulate: --shrink removes steps of a fault script and prints the remaining steps", async () => {
@@ -238,7 +231,6 @@ Deno.test("simulate: --shrink removes steps of a fault script and prints the rem
     const replay = await simulate(json.replay.split("simulate ")[1]);
     assert.equal(replay.code, 1, replay.out);
     assert.doesNotMatch(replay.out, /--journal-hash/);
-    await removeStore(replay.out);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
@@ -298,8 +290,7 @@ Deno.test(
     const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
     const replay = await inProcesses(`${flags} --seed print --json`);
     assert.match(replay.err, /here I am/);
-    const { results: store } = JSON.parse(replay.out);
-    await Deno.remove(store, { recursive: true });
+    assert.ok(JSON.parse(replay.out).results);
     const many = await inProcesses(`${flags} --seeds 3`);
     assert.doesNotMatch(many.err, /here I/);
   },

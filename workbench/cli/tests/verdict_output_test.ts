@@ -36,10 +36,7 @@ function simulate(args: string) {
     simulateCommand(
       splitArguments(args),
       new AbortController().signal,
-      (result, options, advice) => {
-        printRun(result, options, advice);
-        Deno.removeSync(result.storePath, { recursive: true });
-      },
+      printRun,
       () => new InProcessSeeds(),
     )
   );
