@@ -19,6 +19,9 @@ export function readVariable(variable: string): string | undefined {
 const TRIES = readVariable("TRIES");
 
 export const RUNS_EVERY_TEST: boolean = TRIES === "some" || TRIES === "all";
+if (TRIES && !RUNS_EVERY_TEST) {
+  throw new RangeError(`TRIES must be "some" or "all", got "${TRIES}"`);
+}
 
 /** Selects the size of a search or a run. */
 export function sized<T>({ quick, full }: { quick: T; full: T }): T {

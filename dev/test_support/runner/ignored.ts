@@ -11,7 +11,8 @@ export const UNMET_FILE_VARIABLE = "GLOMERS_UNMET_REQUIREMENTS";
 const SLOW_TESTS = `\
 Ignored: the slow tests, most of which use browsers, compilers, packages, earlier
   releases or long searches. Random searches tried a fixed sample of their cases.
-  CI runs them all. To run them here: TRIES=some ./run.sh test [FILE OR FOLDER]`;
+  To run the slow tests, as CI does: TRIES=some ./run.sh test [FILE OR FOLDER]
+  TRIES=all also enlarges the searches.`;
 
 /** Returns what was left out, why, and how to run it. */
 export function explainIgnored(unmetFile: string): string[] {
