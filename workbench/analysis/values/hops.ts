@@ -5,9 +5,10 @@
  */
 import { type Cause, say } from "@glomers/checkers/findings";
 import { counted } from "@glomers/common";
-import { type Operation, ROUNDING } from "../run/document.ts";
+import { type Messages, type Operation, ROUNDING } from "../run/document.ts";
 import { type JournalMessage } from "../causes/journal_view.ts";
 import { deliveredFact } from "../causes/steps.ts";
+import { isClient } from "@glomers/checkers/history";
 
 /**
  * Returns the path of a value from its origin to a node, or undefined if the
@@ -33,20 +34,38 @@ export function pathTo(
   return path;
 }
 
+/** Returns the time at which an operation's node received its request. */
+function arrivalOf({ node, start }: Operation, messages: Messages): number {
+  const { names, from, to, sent, ended } = messages;
+  const request = sent.findIndex((time, i) =>
+    time >= start - ROUNDING && names[to[i]] === node &&
+    isClient(names[from[i]])
+  );
+  return ended[request] ?? start;
+}
+
 /** Describes a path of at least one hop. */
 export function hopsCause(
   origin: Operation,
   path: readonly JournalMessage[],
+  messages: Messages,
 ): Cause {
   const inTransit = path.reduce((sum, hop) => sum + hop.ended - hop.sent, 0);
-  const total = path[path.length - 1].ended - origin.start;
-  const waiting = Math.max(0, total - inTransit);
+  const arrival = arrivalOf(origin, messages);
+  const waiting = Math.max(
+    0,
+    path[path.length - 1].ended - arrival - inTransit,
+  );
+  const queued = Math.round(arrival - origin.start);
+  const before = queued > 0
+    ? ` Before that, the client's request spent ${queued} ms in the network.`
+    : "";
   const nodes = [path[0].from, ...path.map(({ to }) => to)].join(" → ");
   return {
     type: "hops",
     text: say`It took ${counted(path.length, "hop")} (${nodes}), with ${
       Math.round(inTransit)
-    } ms in transit and ${Math.round(waiting)} ms waiting at nodes.`,
+    } ms in transit and ${Math.round(waiting)} ms waiting at nodes.${before}`,
     facts: path.map(deliveredFact),
   };
 }

@@ -68,7 +68,7 @@ export function slowestStory(run: RunDocument): Finding | undefined {
       ? say`${subject} took longest`
       : say`${subject} took ${total} ms to reach every node`,
     subject,
-    cause: path && hopsCause(origin, path),
+    cause: path && hopsCause(origin, path, columns),
     steps: inHistoryOrder([
       originStep(origin),
       ...drop === undefined ? [] : [

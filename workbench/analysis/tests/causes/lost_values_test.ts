@@ -148,6 +148,8 @@ Deno.test("slowest value: its path is given hop by hop", async (t) => {
   verify([slowest]);
   assert.equal(slowest.cause?.type, "hops");
   assert.equal(slowest.cause.facts?.length, run.nodes.length - 1);
+  // These nodes have no timers, so no value waits at them.
+  assert.match(formatFindings([slowest]).join(" "), / 0 ms waiting/);
   await wording.assert(t, formatFindings([slowest]).join("\n"));
   assert.equal(slowestStory(runOf({ workload: "kafka" })), undefined);
 });
