@@ -71,7 +71,7 @@ export const counter: Exercise = {
       benchmark: {
         flags: threeNodes,
         seeds: 1,
-        reference: { msgsPerOp: 2.13, median: 0, max: 8 },
+        reference: { msgsPerOp: 2.13, median: 0, max: 5 },
       },
     },
   ],

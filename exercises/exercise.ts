@@ -72,7 +72,10 @@ export interface Request {
 interface Benchmark {
   /** The flags of `simulate`, except the program and the seed. */
   readonly flags: string;
-  /** The number of runs, except for an executable, which gets one. The worst value of each figure counts. */
+  /**
+   * The number of runs, except for an executable, which gets one. More follow near
+   * a limit. The median of each figure counts.
+   */
   readonly seeds: number;
   /** Exclusive upper bounds for the figures. */
   readonly limits?: Partial<Figures>;

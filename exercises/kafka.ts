@@ -93,7 +93,7 @@ export const kafka: Exercise = {
       benchmark: {
         flags: oneNode,
         seeds: 1,
-        reference: { msgsPerOp: 1.2, median: 0, max: 1 },
+        reference: { msgsPerOp: 1.19, median: 0, max: 0.7 },
       },
     },
     {
@@ -128,7 +128,7 @@ export const kafka: Exercise = {
       benchmark: {
         flags: twoNodes,
         seeds: 1,
-        reference: { msgsPerOp: 2.26, median: 4, max: 10.5 },
+        reference: { msgsPerOp: 2.26, median: 4, max: 8.7 },
       },
     },
     {
@@ -165,7 +165,7 @@ export const kafka: Exercise = {
         flags: "-w kafka --node-count 2 --concurrency 2n --rate " +
           "200 --time-limit 3 --latency 2",
         seeds: 1,
-        reference: { msgsPerOp: 1.79, median: 4, max: 17.7 },
+        reference: { msgsPerOp: 1.77, median: 4, max: 15.7 },
       },
     },
   ],

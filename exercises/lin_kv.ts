@@ -71,7 +71,7 @@ export const linKv: Exercise = {
       benchmark: {
         flags: oneNode,
         seeds: 1,
-        reference: { msgsPerOp: 0, median: 0, max: 320 },
+        reference: { msgsPerOp: 0, median: 0, max: 9.8 },
       },
     },
     {
@@ -115,7 +115,7 @@ export const linKv: Exercise = {
       benchmark: {
         flags: threeNodes,
         seeds: 1,
-        reference: { msgsPerOp: 4.84, median: 40, max: 336.2 },
+        reference: { msgsPerOp: 4.73, median: 40, max: 49.2 },
       },
     },
   ],

@@ -120,7 +120,7 @@ export const txn: Exercise = {
       benchmark: {
         flags: `${twoNodes} ${readUncommitted}`,
         seeds: 1,
-        reference: { msgsPerOp: 0.63, median: 1.6, max: 19.6 },
+        reference: { msgsPerOp: 0.73, median: 2.4, max: 19.9 },
       },
     },
     {
@@ -156,7 +156,7 @@ export const txn: Exercise = {
       benchmark: {
         flags: `${twoNodes} ${readCommitted}`,
         seeds: 1,
-        reference: { msgsPerOp: 0.63, median: 1.6, max: 19.6 },
+        reference: { msgsPerOp: 0.73, median: 2.4, max: 19.9 },
       },
     },
   ],

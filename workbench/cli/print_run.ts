@@ -13,7 +13,8 @@ import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
 
 /** The advice and follow-up commands to show with a run's result. */
 export interface RunAdvice
-  extends Pick<RunTextOptions, "hint" | "explanation" | "next"> {
+  extends
+    Pick<RunTextOptions, "hint" | "explanation" | "next" | "hasOwnTiming"> {
   /** The command that replays the run. It is shown in the HTML report. */
   readonly replay?: string;
   /** Whether a replay repeated the run. Set only if a replay was made. */
@@ -31,7 +32,16 @@ export interface RunAdvice
 export function printRun(
   result: TestResult,
   options: ReportOptions,
-  { hint, explanation, next, replay, reproduced, showsLevels, more }: RunAdvice,
+  {
+    hint,
+    explanation,
+    next,
+    replay,
+    reproduced,
+    showsLevels,
+    hasOwnTiming,
+    more,
+  }: RunAdvice,
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
@@ -59,6 +69,7 @@ export function printRun(
       isolation,
       report: formatOffer(offer),
       next,
+      hasOwnTiming,
     }),
     findings,
   });

@@ -18,7 +18,7 @@ import { extractReleased, RELEASES } from "@glomers/solutions/releases";
 import { inform } from "@glomers/terminal";
 
 const COMMON = "--node-count 5 --concurrency 2n --rate 100 --time-limit 40 " +
-  "--latency 20 --vary nemesis=none,partition,pause,kill";
+  "--latency 20 --vary nemesis=none,partition,pause,kill --verbose";
 
 const SCRIPTS: Readonly<Record<string, string>> = {
   "echo.ts": "-w echo",

@@ -38,7 +38,13 @@ export interface RunTextOptions {
   readonly report?: string;
   /** The command to run next. */
   readonly next?: string;
+  /** Whether the run was simulated without Maelstrom's timing. */
+  readonly hasOwnTiming?: boolean;
 }
+
+/** The advice that follows stable latencies under the simulator's own timing. */
+export const TIMING_ADVICE =
+  "To predict Maelstrom's stable latency, add --timing maelstrom.";
 
 /**
  * Formats the result of a run. Statistics and failed operations are included
@@ -46,13 +52,14 @@ export interface RunTextOptions {
  */
 export function formatRun(
   result: TestResult,
-  { verbose, hint, explanation = [], isolation, report, next }: RunTextOptions,
+  { verbose, hint, explanation = [], isolation, report, next, hasOwnTiming }:
+    RunTextOptions,
 ): string {
   const { valid, storePath, asMaelstrom } = result;
   const isDetailed = verbose || valid === true;
   const folder = storePath ? relative("", storePath) : "not stored";
   const verdict = [
-    ...isDetailed ? figureRows(result) : [],
+    ...isDetailed ? figureRows(result, hasOwnTiming) : [],
     ...row("seed", result.seed),
     ...isDetailed || report === undefined ? row("results", folder) : [],
     ...row("report", report),
@@ -83,7 +90,7 @@ export function formatRun(
 export const formatNotes = (notes: readonly string[]): string[] =>
   notes.map((note) => `Note: ${note}`);
 
-function figureRows(result: TestResult): string[] {
+function figureRows(result: TestResult, hasOwnTiming?: boolean): string[] {
   const { valid, net, operations, faultCounts, workload } = result;
   const latency = formatQuantiles(result.latencies);
   const { msgsPerOp } = net.servers;
@@ -95,8 +102,10 @@ function figureRows(result: TestResult): string[] {
   // Show the workload's statistics only for a valid run. The statistics ignore
   // values that the nodes lost, so they would make a failed run look
   // misleadingly good.
+  const stable = formatQuantiles(workload.stableLatencies);
   const workloadRows = valid !== true ? [] : [
-    ...row("stable after", formatQuantiles(workload.stableLatencies)),
+    ...row("stable after", stable),
+    ...stable && hasOwnTiming ? row("", TIMING_ADVICE) : [],
     ...Object.entries(workload.figures ?? {})
       .flatMap(([name, text]) => row(name, text)),
   ];

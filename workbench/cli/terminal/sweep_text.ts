@@ -102,6 +102,8 @@ export function formatSweep(sweep: Sweep, verbose: boolean): string {
     ...details,
     ...formatTable(sweep, verbose),
     wrap(legendOf(sweep).join("\n")),
+    !verbose &&
+    "--verbose adds the other latencies, the bytes and the idle traffic.",
     wrap(conclusionsOf(sweep).join("\n")),
   ].filter(Boolean).join("\n\n");
 }

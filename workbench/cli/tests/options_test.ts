@@ -40,6 +40,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     freshReads: false,
     switchAtLocks: false,
     timedRandomness: false,
+    timing: "simulator",
     pDuplicate: 0,
     orderedLinks: false,
     nemesis: [],

@@ -94,12 +94,26 @@ export class Cluster {
   /**
    * Starts all nodes and sends `init` to each.
    *
+   * @param delays the time until each node starts, in ms
    * @throws {RunError} if a node does not start or does not reply with
    * `init_ok`
    */
-  async boot(): Promise<void> {
+  async boot(delays?: readonly number[]): Promise<void> {
+    if (delays !== undefined) {
+      await Promise.all(
+        this.nodeIds.map((id, i) => this.#bootAfter(delays[i], id)),
+      );
+      return;
+    }
     for (const id of this.nodeIds) this.#start(id);
     await Promise.all(this.nodeIds.map((id) => this.#init(id)));
+  }
+
+  async #bootAfter(delay: number, id: string): Promise<void> {
+    this.network.holdUntilInit(id);
+    await new Promise<void>((resolve) => this.scheduler.after(delay, resolve));
+    this.#start(id);
+    await this.#init(id);
   }
 
   #start(id: string): void {

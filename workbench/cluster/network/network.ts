@@ -236,6 +236,12 @@ export class Network {
     this.#endpoints.get(id)?.bringUp();
   }
 
+  /** Makes the messages for a node that has not started wait for its `init`. */
+  holdUntilInit(id: string): void {
+    // No message has this ID, and `expectInit` replaces it.
+    this.#endpoints.get(id)?.expectFirst(Infinity);
+  }
+
   /**
    * Makes the next message that is sent, which must be a node's `init`, the
    * first that the node receives. Messages that arrive earlier wait for it.

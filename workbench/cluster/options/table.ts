@@ -592,6 +592,21 @@ export const OPTION_TABLE = {
         "steps of a fault script",
     ),
   }),
+  timing: option({
+    name: "timing",
+    role: "technique",
+    group: "Cluster and load",
+    needsVirtualTime: true,
+    flag: oneOf<"simulator" | "maelstrom">(["simulator", "maelstrom"], {
+      value: "NAME",
+      help: "with `maelstrom`, nodes start at different times, clients take " +
+        "turns and no thread stalls, so that the figures predict Maelstrom's; " +
+        "`simulator` finds more races",
+      see: "[timing](differences.md#timing)",
+      default: "simulator",
+    }),
+    fuzz: { isRandomOnly: true },
+  }),
   switchAtLocks: option({
     name: "switch-at-locks",
     role: "technique",

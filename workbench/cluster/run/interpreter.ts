@@ -19,6 +19,7 @@ import {
   type Invocation,
   type WorkloadClient,
 } from "../workloads/workload.ts";
+import { nextInTurn } from "./timing.ts";
 
 interface Thread {
   readonly index: number;
@@ -37,6 +38,10 @@ export interface PhasePace {
   readonly timeLimitMs: number;
   /** Whether to perform operation `n`, counting from 0. @default always */
   readonly performs?: (n: number) => boolean;
+  /** Whether the clients take turns. @default each is chosen at random */
+  readonly takesTurns?: boolean;
+  /** Whether to make up for late operations, unlike Jepsen. @default true */
+  readonly catchesUp?: boolean;
 }
 
 /**
@@ -199,7 +204,9 @@ export class Interpreter {
           if (over && busy === 0) return finish();
           if (over || free.length === 0) return; // a completion calls step()
           if (due > now) return arm(Math.min(due, end));
-          const i = this.random.integer(free.length);
+          const i = pace.takesTurns
+            ? nextInTurn(free, count, this.#threads.length)
+            : this.random.integer(free.length);
           const thread = free[i];
           const invocation = generator.next({
             thread: thread.index,
@@ -210,7 +217,9 @@ export class Interpreter {
             remove(i);
             continue;
           }
-          const from = Math.max(due, now - MAX_CATCH_UP);
+          const from = pace.catchesUp === false
+            ? now
+            : Math.max(due, now - MAX_CATCH_UP);
           due = from + this.random.float() * 2 * pace.gap();
           const n = count++;
           if (pace.performs?.(n) === false) continue;

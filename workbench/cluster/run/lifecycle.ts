@@ -36,6 +36,7 @@ import { FaultInjector } from "./fault_injector.ts";
 import { load, type LoadProgress, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 import { recordedVictim } from "../nemeses/recorded_victim.ts";
+import { startTimes } from "./timing.ts";
 
 /** Everything that was recorded during a run, before it is checked. */
 export interface RunRecord extends RunSize {
@@ -123,7 +124,7 @@ export async function executeRun(
   const faultKinds: string[] = [];
   const progress: LoadProgress = { mainOperations: 0, operationStarts: [] };
   const work = async () => {
-    await cluster.boot();
+    await cluster.boot(startTimes(options));
     if (launcher.afterBoot) await launcher.afterBoot(cluster);
     const { setup } = spec;
     if (setup) {

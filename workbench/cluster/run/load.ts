@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Scheduler } from "../clock/scheduler.ts";
+import { RealScheduler, type Scheduler } from "../clock/scheduler.ts";
 import { type FaultInjector } from "./fault_injector.ts";
 import { type Interpreter, type PhasePace } from "./interpreter.ts";
 import { type RunOptions } from "../options/run_options.ts";
@@ -110,7 +110,7 @@ function planMainPhase({ options, world, faults }: ReadyRun): number {
 
 /** Runs the workload's operations at the rate of `--rate`. */
 function runRandomOperations(
-  { options, spec, interpreter }: ReadyRun,
+  { options, world, spec, interpreter }: ReadyRun,
   timeLimitMs: number,
   progress: LoadProgress,
 ): Promise<unknown> {
@@ -118,6 +118,9 @@ function runRandomOperations(
   const pace: PhasePace = {
     gap: () => 1000 / options.rate,
     timeLimitMs,
+    takesTurns: options.timing === "maelstrom" ||
+      world.scheduler instanceof RealScheduler,
+    catchesUp: options.timing !== "maelstrom",
     performs(n) {
       progress.mainOperations = n + 1;
       if (n < MAX_STARTS) {
@@ -136,7 +139,7 @@ async function runFinalPhase(
   { world: { scheduler, meter }, spec, interpreter, faults }: ReadyRun,
   generator: Generator,
 ): Promise<void> {
-  const endIdle = meter?.beginIdle(RECOVERY);
+  const endIdle = meter?.beginIdle(scheduler.now(), RECOVERY);
   await sleep(scheduler, RECOVERY * 1000);
   endIdle?.();
   faults.closeAfterRecovery();

@@ -19,8 +19,18 @@ export {
   simulatedFlyIoFlags,
   withFlyIoLimits,
 } from "../exercises/fly_io.ts";
-export { burstFlags, extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
-export { exceededLimits, worstFigures } from "../exercises/stage_figures.ts";
+export {
+  benchmarkFlags,
+  burstFlags,
+  extremeFlags,
+  stageJob,
+} from "../exercises/stage_jobs.ts";
+export {
+  exceededLimits,
+  type FigureRange,
+  medianFigures,
+  stageFigures,
+} from "../exercises/stage_figures.ts";
 export {
   type Level,
   levelOf,

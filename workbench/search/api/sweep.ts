@@ -24,6 +24,7 @@ export { type ByFigure, type Spread, spreadsOf } from "../sweep/statistics.ts";
 export {
   type Column,
   figuresIn,
+  leadingFigures,
   legendOf,
   SPREAD_LEGEND,
   spreadEntry,

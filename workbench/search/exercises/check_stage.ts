@@ -4,17 +4,18 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/exercises";
+import { type Figures, type Stage } from "@glomers/exercises";
 import { type SimulatedRun, STAGE_OPTIONS } from "@glomers/cluster/options";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import {
+  describeChance,
   flyIoFlags,
   flyIoRuns,
   isStricterThanFlyIo,
+  passesFlyIo,
   withFlyIoLimits,
 } from "./fly_io.ts";
-import { runWith, stageJob } from "./stage_jobs.ts";
-import { type RunFigures } from "@glomers/cluster";
+import { benchmarkFlags, runWith, stageJob } from "./stage_jobs.ts";
 import { type Seeds } from "../seeds.ts";
 import { type FailingRun, withScript } from "../shrink/failing_run.ts";
 import {
@@ -24,7 +25,15 @@ import {
   type ReduceOptions,
 } from "../reduce_failure.ts";
 import { messageLimit, MIN_MESSAGE_LIMIT } from "../message_limit.ts";
-import { exceededLimits, worstFigures } from "./stage_figures.ts";
+import {
+  closeCallNotes,
+  exceededLimits,
+  furtherRuns,
+  medianFigures,
+  NEAR,
+  rangeOf,
+  stageFigures,
+} from "./stage_figures.ts";
 import { type Level, type StageResult } from "./stage_result.ts";
 
 /**
@@ -34,6 +43,10 @@ import { type Level, type StageResult } from "./stage_result.ts";
 const MAX_PROCESSES = 36;
 /** The largest number of runs for an executable. */
 const MAX_TRACED_SEEDS = 16;
+
+/** The most runs of a benchmark that is near a limit. */
+const MAX_BENCHMARKS = 9;
+const MAX_TRACED_BENCHMARKS = 5;
 
 /** The budget for a failure, in runs. It is small because a learner is waiting. */
 export const STAGE_SHRINK_RUNS = 800;
@@ -125,31 +138,25 @@ export function checkStage(
   return new StageChecker(stage, options).run();
 }
 
-/** Returns the seeds `1`, `2`, and so on. */
-function numberedSeeds(count: number): string[] {
-  return Array.from({ length: count }, (_, index) => `${index + 1}`);
-}
+const numbersFrom = (first: number, count: number): number[] =>
+  Array.from({ length: count }, (_, index) => first + index);
 
 /** One check of a program, from the first seed to the result. */
 class StageChecker {
   readonly #isFlyIo: boolean;
   readonly #hasFewerRuns: boolean | undefined;
   readonly #jobs: readonly SeedJob[];
-  readonly #measured = new Map<RunFigures, FailingRun>();
+  readonly #measured = new Map<Figures, FailingRun>();
   #result: StageResult;
 
   constructor(
     private readonly stage: Stage,
     private readonly options: StageCheckOptions,
   ) {
-    const { program, isExecutable, hasFewerRuns = isExecutable, level } =
-      options;
+    const { isExecutable, hasFewerRuns = isExecutable, level } = options;
     this.#hasFewerRuns = hasFewerRuns;
     this.#isFlyIo = level === "fly.io";
-    this.#jobs = this.#isFlyIo
-      ? flyIoRuns(stage, program, hasFewerRuns).map((run) => ({ run }))
-      : numberedSeeds(seedCount(stage, hasFewerRuns))
-        .map((seed) => stageJob(stage, program, Number(seed)));
+    this.#jobs = this.#seedJobs();
     this.#result = {
       status: "running",
       seeds: this.#jobs.map(({ run }) => ({
@@ -170,6 +177,9 @@ class StageChecker {
         "although our checkers found no violation in it.";
       this.#update({ notes: [note] });
     } else if (first !== undefined) await this.#shrink(first);
+    if (first?.verdict.asMaelstrom && this.#isFlyIo) {
+      this.#note(describeChance(first.run));
+    }
     if (!hasPassed && this.options.level === undefined) await this.#tryFlyIo();
     this.#update({
       status: hasPassed ? "passed" : "failed",
@@ -180,31 +190,38 @@ class StageChecker {
 
   /** Runs the seeds and the benchmark, and returns whether all of them pass. */
   async #passes(): Promise<boolean> {
-    const { runner, stopAtFirstFailure } = this.options;
-    const seeds = this.#seedJobs();
-    const isMeasured = !this.#isFlyIo || this.#hasFlyIoLimits();
-    const benchmarks = isMeasured ? this.#benchmarkJobs() : [];
+    const benchmarks = this.#isFlyIo ? [] : this.#firstBenchmarkJobs();
     // A benchmark that follows the seeds directly leaves no worker idle. A
     // runner that cannot abandon it must know first that it is needed.
-    const batches = runner.abandon
-      ? [[...seeds, ...benchmarks]]
-      : [seeds, benchmarks];
-    for (const jobs of batches) {
-      if (this.#hasFailed) break;
-      for await (const [job, verdict] of runner.all(jobs)) {
-        const index = seeds.indexOf(job);
-        if (index >= 0) this.#judgeSeed(index, job, verdict);
-        else this.#judgeBenchmark(job, verdict);
-        const hasMoreSeeds = index >= 0 && index < seeds.length - 1;
-        if (this.#hasFailed && (stopAtFirstFailure || !hasMoreSeeds)) {
-          runner.abandon?.();
-          break;
-        }
-        if (isMeasured && !hasMoreSeeds) this.#update({ status: "measuring" });
-      }
+    const batches = this.options.runner.abandon
+      ? [[...this.#jobs, ...benchmarks]]
+      : [this.#jobs, benchmarks];
+    for (const jobs of batches) if (!this.#hasFailed) await this.#perform(jobs);
+    const { limits = {} } = this.stage.benchmark;
+    const maxRuns = this.#hasFewerRuns ? MAX_TRACED_BENCHMARKS : MAX_BENCHMARKS;
+    while (!this.#hasFailed && this.#measured.size > 0) {
+      const count = furtherRuns([...this.#measured.keys()], limits, maxRuns);
+      if (count === 0) return this.#meetsLimits();
+      await this.#perform(this.#benchmarkJobs(count));
     }
-    if (!this.#hasFailed && isMeasured) this.#applyLimits();
     return !this.#hasFailed;
+  }
+
+  async #perform(jobs: readonly SeedJob[]): Promise<void> {
+    const { runner, stopAtFirstFailure } = this.options;
+    const isMeasured = !this.#isFlyIo || this.#hasFlyIoLimits();
+    for await (const [job, verdict] of runner.all(jobs)) {
+      const index = this.#jobs.indexOf(job);
+      if (job.want === "figures" && !this.#hasFailed) {
+        this.#judgeBenchmark(job, verdict);
+      }
+      if (index >= 0 && !verdict.miss) this.#judgeSeed(index, job, verdict);
+      const hasMoreSeeds = index >= 0 && index < this.#jobs.length - 1;
+      if (this.#hasFailed && (stopAtFirstFailure || !hasMoreSeeds)) {
+        return runner.abandon?.();
+      }
+      if (isMeasured && !hasMoreSeeds) this.#update({ status: "measuring" });
+    }
   }
 
   get #hasFailed(): boolean {
@@ -217,18 +234,28 @@ class StageChecker {
   }
 
   #seedJobs(): SeedJob[] {
+    const { stage, options: { program, host } } = this;
+    if (this.#isFlyIo) {
+      // If fly.io sets limits, the benchmark is its command.
+      if (this.#hasFlyIoLimits()) return this.#firstBenchmarkJobs();
+      return flyIoRuns(stage, program, this.#hasFewerRuns).map((run) =>
+        this.#jobFor(run)
+      );
+    }
     // The benchmark does without these switches, because they add latency.
-    const switchAtLocks = this.options.host === "python" && !this.#isFlyIo;
-    return this.#jobs.map((job) => ({
-      ...job,
-      ...this.#jobFor({ ...job.run, switchAtLocks }),
-    }));
+    const switchAtLocks = host === "python";
+    return numbersFrom(1, seedCount(stage, this.#hasFewerRuns)).map(
+      (number) => {
+        const job = stageJob(stage, program, number);
+        return { ...job, ...this.#jobFor({ ...job.run, switchAtLocks }) };
+      },
+    );
   }
 
   #judgeSeed(index: number, job: SeedJob, verdict: Verdict): void {
     const run = scripted(job, verdict);
     const isValid = this.#isFlyIo
-      ? verdict.asMaelstrom?.valid === true
+      ? passesFlyIo(this.stage, run, verdict)
       : !failsStage(verdict, index + 1);
     const isFirstFailure = !isValid && this.#result.first === undefined;
     this.#update({
@@ -242,17 +269,32 @@ class StageChecker {
     });
   }
 
-  #benchmarkJobs(): SeedJob[] {
-    const { flags, seeds, limits } = this.stage.benchmark;
+  #firstBenchmarkJobs(): SeedJob[] {
+    const { seeds, limits } = this.stage.benchmark;
     const { program, isExecutable, stopAtMissedLimit } = this.options;
+    const jobs = this.#benchmarkJobs(this.#hasFewerRuns ? 1 : seeds);
+    if (!stopAtMissedLimit || limits === undefined) return jobs;
     // TypeScript finishes a smaller run in a moment, which gives exact figures.
     const minMessages = isExecutable || program.endsWith(".wasm")
       ? 0
       : MIN_MESSAGE_LIMIT;
-    return numberedSeeds(this.#hasFewerRuns ? 1 : seeds).map((seed) => ({
-      ...this.#jobFor(runWith(flags, program, `benchmark-${seed}`)),
+    // Only a clear miss may end the check. The watcher's own bound on the number
+    // of requests already leaves that margin for the messages.
+    const max = limits.max && limits.max * NEAR.max;
+    return jobs.map((job) => ({
+      ...job,
+      limits: { ...limits, max, minMessages },
+    }));
+  }
+
+  /** Returns the next runs of the benchmark. */
+  #benchmarkJobs(count: number): SeedJob[] {
+    const flags = benchmarkFlags(this.stage);
+    return numbersFrom(this.#measured.size + 1, count).map((number) => ({
+      ...this.#jobFor(
+        runWith(flags, this.options.program, `benchmark-${number}`),
+      ),
       want: "figures",
-      ...stopAtMissedLimit && limits && { limits: { ...limits, minMessages } },
     }));
   }
 
@@ -269,24 +311,25 @@ class StageChecker {
       this.#update({ first: { run, verdict } });
     } else if (figures === undefined) {
       throw new Error(`the run with seed ${run.seed} returned no figures`);
-    } else this.#measured.set(figures, { run, verdict });
+    } else this.#measured.set(stageFigures(figures), { run, verdict });
   }
 
-  #applyLimits(): void {
+  #meetsLimits(): boolean {
     const { limits } = this.stage.benchmark;
-    const measured = this.#measured;
-    const figures = worstFigures([...measured.keys()]);
+    const runs = [...this.#measured.keys()];
+    const figures = medianFigures(runs);
+    const range = rangeOf(runs);
     const exceeded = exceededLimits(figures, limits);
     const name = exceeded.at(-1);
-    const worst = name &&
-      measured.keys().find((run) =>
-        worstFigures([run])[name] === figures[name]
-      );
+    const worst = name && runs.find((run) => run[name] === range.high[name]);
     this.#update({
       figures,
       exceeded,
-      ...worst && { overLimit: measured.get(worst) },
+      ...runs.length > 1 && { range },
+      ...worst && { overLimit: this.#measured.get(worst) },
     });
+    for (const note of closeCallNotes(runs, limits)) this.#note(note);
+    return exceeded.length === 0;
   }
 
   async #shrink(first: FailingRun): Promise<void> {
@@ -317,12 +360,12 @@ class StageChecker {
   /** Runs fly.io's test if the failure may be due to the stage's strictness. */
   async #tryFlyIo(): Promise<void> {
     const { stage, options } = this;
-    const { first, notes = [] } = this.#result;
+    const { first } = this.#result;
     if (flyIoFlags(stage) === undefined) return;
     if (first?.verdict.isAborted) {
       const note =
         "fly.io's test was not tried, because this run had to be stopped.";
-      return this.#update({ notes: [...notes, note] });
+      return this.#note(note);
     }
     const isStricter = first === undefined
       ? !this.#hasFlyIoLimits()
@@ -336,15 +379,15 @@ class StageChecker {
       onProgress: undefined,
     });
     this.#update({ passesOnFlyIo: await test.#passes() });
-    const failure = test.#result.first?.verdict;
-    if (failure === undefined) return;
+    if (test.#result.first === undefined) return;
+    const { run, verdict: failure } = test.#result.first;
     // A run without Maelstrom's verdict has reached a limit of the simulator.
     const note = failure.asMaelstrom === undefined
       ? `fly.io's test could not finish. ${failure.explanation[0]}`
       : `The node also fails fly.io's test${
         failure.kinds.length > 0 ? ` (${failure.kinds.join(", ")})` : ""
-      }.`;
-    this.#update({ notes: [...notes, note] });
+      }. ${describeChance(run)}`;
+    this.#note(note);
   }
 
   #jobFor(given: SimulatedRun): SeedJob {
@@ -362,6 +405,10 @@ class StageChecker {
       },
       maxMessages: messageLimit(run),
     };
+  }
+
+  #note(note: string): void {
+    this.#update({ notes: [...this.#result.notes ?? [], note] });
   }
 
   #update(change: Partial<StageResult>): void {

@@ -5,20 +5,85 @@
  */
 import { type Figures } from "@glomers/exercises";
 import { type BasicFigures } from "@glomers/cluster";
+import { medianOf } from "../sweep/statistics.ts";
 
 const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
 
 /**
- * Returns the worst value of each figure. A run in which no operation succeeded
- * has an infinite latency.
+ * The factor within which a figure is near its limit, because other seeds may
+ * differ by that much. Latencies depend on the phases of the nodes' timers.
  */
-export function worstFigures(runs: readonly BasicFigures[]): Figures {
-  const latencies = runs.map(({ stable, latency }) => stable ?? latency);
-  return {
-    msgsPerOp: Math.max(...runs.map(({ msgsPerOp = 0 }) => msgsPerOp)),
-    median: Math.max(...latencies.map((times) => times?.median ?? Infinity)),
-    max: Math.max(...latencies.map((times) => times?.max ?? Infinity)),
-  };
+export const NEAR: Figures = { msgsPerOp: 1.1, median: 1.3, max: 1.3 };
+
+/** The lowest and the highest figures of several runs. */
+export interface FigureRange {
+  readonly runs: number;
+  readonly low: Figures;
+  readonly high: Figures;
+}
+
+/** Returns a run's figures. If no operation succeeded, the latency is infinite. */
+export function stageFigures(
+  { msgsPerOp = 0, stable, latency }: BasicFigures,
+): Figures {
+  const { median = Infinity, max = Infinity } = stable ?? latency ?? {};
+  return { msgsPerOp, median, max };
+}
+
+function combine(
+  runs: readonly Figures[],
+  pick: (sorted: number[]) => number,
+): Figures {
+  const [msgsPerOp, median, max] = FIGURE_NAMES.map((name) =>
+    pick(runs.map((run) => run[name]).sort((a, b) => a - b))
+  );
+  return { msgsPerOp, median, max };
+}
+
+/** Returns the median of each figure. */
+export const medianFigures = (runs: readonly Figures[]): Figures =>
+  combine(runs, medianOf);
+
+export const rangeOf = (runs: readonly Figures[]): FigureRange => ({
+  runs: runs.length,
+  low: combine(runs, (sorted) => sorted[0]),
+  high: combine(runs, (sorted) => sorted[sorted.length - 1]),
+});
+
+/**
+ * Returns the number of runs to measure next. A figure is settled if it is far
+ * from its limit, or if a majority of `maxRuns` lies on one side, so that further
+ * runs could not move the median to the other. One settled miss ends the check.
+ *
+ * @param maxRuns an odd number
+ */
+export function furtherRuns(
+  runs: readonly Figures[],
+  limits: Partial<Figures>,
+  maxRuns: number,
+): number {
+  const { low, high } = rangeOf(runs);
+  const majority = Math.ceil(maxRuns / 2);
+  let needed = 0;
+  for (const name of FIGURE_NAMES) {
+    const limit = limits[name];
+    if (limit === undefined || high[name] * NEAR[name] < limit) continue;
+    const over = runs.filter((run) => run[name] >= limit).length;
+    if (over >= majority || low[name] >= limit * NEAR[name]) return 0;
+    needed = Math.max(needed, majority - Math.max(over, runs.length - over));
+  }
+  return needed;
+}
+
+/** Returns a note if only some of the runs meet the limits. */
+export function closeCallNotes(
+  runs: readonly Figures[],
+  limits?: Partial<Figures>,
+): string[] {
+  const met = runs.filter((run) => exceededLimits(run, limits).length === 0);
+  return met.length === 0 || met.length === runs.length ? [] : [
+    `${met.length} of ${runs.length} runs met the limits, so Maelstrom may go either way.`,
+  ];
 }
 
 /** Returns the names of the figures that are not below their limits. */

@@ -70,6 +70,10 @@ export function runWith(
   return parseRun([...flags.split(" "), "--program", program, "--seed", seed]);
 }
 
+/** Returns the flags with which a stage's benchmark is simulated. */
+export const benchmarkFlags = ({ benchmark }: Stage): string =>
+  `${benchmark.flags} --timing maelstrom`;
+
 /** Returns the flags of a stage's first runs, which need no adversary. */
 export function extremeFlags({ claims, calm }: Stage): string[] {
   const { timeLimitSeconds, failoverWithinSeconds, own } = runWith(

@@ -9,6 +9,7 @@ import { type Figures } from "@glomers/exercises";
 import { type EarlyMiss } from "../limit_watcher.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
+import { type FigureRange } from "./stage_figures.ts";
 
 /** A level of passing: the stage's own check, or fly.io's easier test. */
 export type Level = "strict" | "fly.io";
@@ -39,8 +40,10 @@ export interface StageResult {
   readonly passesOnFlyIo?: boolean;
   /** Observations that do not affect the status. */
   readonly notes?: readonly string[];
-  /** The program's performance. It is measured only if every seed passed. */
+  /** The medians of the benchmark's runs, which follow only if every seed passed. */
   readonly figures?: Figures;
+  /** The range of the figures, if there were several runs. */
+  readonly range?: FigureRange;
   /** The figures that did not stay below the stage's limits. */
   readonly exceeded: readonly (keyof Figures)[];
   /** The run with the worst value of the last of those figures. */

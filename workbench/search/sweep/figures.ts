@@ -61,8 +61,8 @@ export const FIGURES: readonly Figure[] = [
   },
   {
     key: "longest_outage_ms",
-    heading: "outage",
-    title: "Longest outage of a node (ms)",
+    heading: "longest wait",
+    title: "Longest wait for a node to answer (ms)",
     read: ({ longestOutage }) => longestOutage?.duration,
   },
   {

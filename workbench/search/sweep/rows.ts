@@ -49,7 +49,7 @@ export function rowOf(
     ratios: baseline && ratiosOf(validFigures(runs), validFigures(baseline)),
     meetsLimits: limits && count(true) === seeds &&
       Object.entries(limits).every(([key, limit]) =>
-        limit === undefined || (figures[key]?.max ?? Infinity) < limit
+        limit === undefined || (figures[key]?.median ?? Infinity) < limit
       ),
     problems: problemsOf(runs, seeds),
     replay: simulateCommandFor(run, ["--seeds", `${seeds}`, "--keep-going"]),

@@ -33,7 +33,8 @@ const CRITICAL_SCORE = 1.96;
 const sampleOf = (figure: Figure, runs: readonly RunFigures[]): number[] =>
   runs.flatMap((run) => figure.read(run) ?? []).sort((a, b) => a - b);
 
-function medianOf(sample: readonly number[]): number {
+/** Returns the median of a sorted sample. */
+export function medianOf(sample: readonly number[]): number {
   const middle = (sample.length - 1) / 2;
   return (sample[Math.floor(middle)] + sample[Math.ceil(middle)]) / 2;
 }

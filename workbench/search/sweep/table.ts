@@ -46,6 +46,38 @@ export const figuresIn = (
     (withDetails || !isDetail) && rows.some(({ figures }) => key in figures)
   );
 
+/** The wait for an answer from which availability is worth showing, in ms. */
+const LONG_WAIT = 1000;
+
+/**
+ * Returns the few figures that a table and a page lead with: the messages, the
+ * workload's main latency, and the availability if it suffers in any row.
+ */
+export function leadingFigures(rows: readonly SweepRow[]): Figure[] {
+  const hasStable = rows.some(({ figures }) => "stable_median_ms" in figures);
+  const hasOutage = rows.some(({ figures }) =>
+    (figures.answered?.min ?? 1) < 1 ||
+    (figures.longest_outage_ms?.max ?? 0) >= LONG_WAIT
+  );
+  const keys = [
+    "msgs_per_op",
+    ...hasStable
+      ? ["stable_median_ms", "stable_max_ms"]
+      : ["latency_median_ms", "latency_p99_ms"],
+    ...hasOutage ? ["answered", "longest_outage_ms"] : [],
+  ];
+  return figuresIn(rows, true).filter(({ key }) => keys.includes(key));
+}
+
+/** Checks whether the seeds of a row fall on both sides of its limits. */
+function isClose({ figures }: SweepRow, limits: Sweep["limits"] = {}): boolean {
+  const exceeds = (end: "min" | "max"): boolean =>
+    Object.entries(limits).some(([key, limit = Infinity]) =>
+      (figures[key]?.[end] ?? 0) >= limit
+    );
+  return exceeds("max") && !exceeds("min");
+}
+
 /** Returns the columns. A row that has ratios is followed by a line with them. */
 export function tableOf(
   { axes, programs, rows, seeds, limits }: Sweep,
@@ -79,14 +111,24 @@ export function tableOf(
   ];
   if (limits !== undefined) {
     results.push(
-      column("limits", (row) => [row.meetsLimits ? "met" : "missed"]),
+      column(
+        "limits",
+        (
+          row,
+        ) => [
+          row.meetsLimits ? "met" : "missed",
+          isClose(row, limits) ? "(close)" : "",
+        ],
+      ),
     );
   }
-  for (const figure of figuresIn(rows, withDetails)) {
+  for (
+    const figure of withDetails ? figuresIn(rows, true) : leadingFigures(rows)
+  ) {
     const { key, heading } = figure;
     const entry = ({ figures }: SweepRow): Entry => {
       const [value, spread] = spreadEntry(figure, figures[key]);
-      const isOver = (figures[key]?.max ?? 0) >= (limits?.[key] ?? Infinity);
+      const isOver = (figures[key]?.median ?? 0) >= (limits?.[key] ?? Infinity);
       return [isOver ? `*${value}` : value, spread];
     };
     results.push(
@@ -118,8 +160,11 @@ export function legendOf({ programs, rows, stage, limits }: Sweep): string[] {
   );
   return [
     ...lines,
-    `Stage ${stage} requires ${
-      bounds.join(", ")
-    } in every run; * marks a miss.`,
+    `Stage ${stage} requires ${bounds.join(", ")}; * marks a miss.`,
+    ...rows.some((row) => isClose(row, limits))
+      ? [
+        "A close row has seeds on both sides of a limit, so Maelstrom may go either way.",
+      ]
+      : [],
   ];
 }

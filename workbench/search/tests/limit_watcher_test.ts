@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { worstFigures } from "../exercises/stage_figures.ts";
+import { stageFigures } from "../exercises/stage_figures.ts";
 import { runWith } from "../exercises/stage_jobs.ts";
 import { triedSeeds } from "@glomers/test-support";
 
@@ -15,7 +15,7 @@ for (const figure of ["msgsPerOp", "max"] as const) {
     for (const seed of triedSeeds(["a", "b", "c"])) {
       const run = runWith(FLAGS, `${INSTALLATION}broadcast.ts`, seed);
       const { figures } = await seeds.run({ run, want: "figures" });
-      const whole = worstFigures([figures!])[figure];
+      const whole = stageFigures(figures!)[figure];
       const missOf = async (limit: number, minMessages = 0) =>
         (await seeds.run({ run, limits: { [figure]: limit, minMessages } }))
           .miss;

@@ -8,7 +8,9 @@ import { useState } from "preact/hooks";
 import { counted } from "@glomers/common";
 import {
   type Axis,
+  type Figure,
   figuresIn,
+  leadingFigures,
   MESSAGES,
   type Setting,
   type Sweep,
@@ -66,11 +68,14 @@ function Controls({ sweep, slice: { axis, filter }, select }: {
 
 export function Charts({ sweep }: { readonly sweep: Sweep }): JSX.Element {
   const [slice, select] = useState(() => sliceAlong(sweep, mainAxis(sweep)));
+  const [showsOthers, showOthers] = useState(false);
   const { axis, filter } = slice;
   const { rows, seeds, limits, stage } = sweep;
   const series = seriesOf(sweep, axis, filter);
   const shared = { sweep, series };
   const figures = figuresIn(rows, true);
+  const leading = leadingFigures(rows);
+  const others = figures.filter((figure) => !leading.includes(figure));
   const setting: Horizontal | undefined = axis && isNumeric(axis)
     ? { title: axis.name, read: (row) => Number(row.setting[axis.name]) }
     : undefined;
@@ -83,6 +88,17 @@ export function Charts({ sweep }: { readonly sweep: Sweep }): JSX.Element {
       read: (row) => row.figures[key]?.median,
       label: axis && ((row) => row.setting[axis.name]),
     }));
+  const chartOf = (figure: Figure): JSX.Element =>
+    setting
+      ? (
+        <Curves
+          key={figure.key}
+          {...shared}
+          figure={figure}
+          horizontal={setting}
+        />
+      )
+      : <Bars key={figure.key} {...shared} figure={figure} axis={axis} />;
   return (
     <section>
       <div class="sweep-key">
@@ -124,20 +140,13 @@ export function Charts({ sweep }: { readonly sweep: Sweep }): JSX.Element {
         ))}
       </div>
       {figures.length > 0 && <h2>Figures by {axis?.name ?? "program"}</h2>}
-      <div class="sweep-charts">
-        {figures.map((figure) =>
-          setting
-            ? (
-              <Curves
-                key={figure.key}
-                {...shared}
-                figure={figure}
-                horizontal={setting}
-              />
-            )
-            : <Bars key={figure.key} {...shared} figure={figure} axis={axis} />
-        )}
-      </div>
+      <div class="sweep-charts">{leading.map(chartOf)}</div>
+      {others.length > 0 && (
+        <details onToggle={(event) => showOthers(event.currentTarget.open)}>
+          <summary>{counted(others.length, "more chart")}</summary>
+          <div class="sweep-charts">{showsOthers && others.map(chartOf)}</div>
+        </details>
+      )}
     </section>
   );
 }

@@ -36,7 +36,7 @@ export function* rows(): Generator<Row> {
     ): Invocation => ({
       argv: [
         `${INSTALLATION}run.sh`,
-        ...`${name} ${flags} --seed bench`.split(" "),
+        ...`${name} ${flags} --seed bench --timing maelstrom`.split(" "),
         `--program=${INSTALLATION}${script}`,
       ],
       codes: [0, 1],

@@ -15,9 +15,9 @@ import {
   extremeFlags,
   flyIoFlags,
   type Level,
+  stageFigures,
   withFlyIoLimits,
   withWorstCase,
-  worstFigures,
 } from "@glomers/search/exercises";
 import { testCommandFor } from "@glomers/cluster/options";
 import { basicFigures, type TestResult } from "@glomers/cluster";
@@ -139,9 +139,9 @@ async function meetsLimits(
 ): Promise<boolean> {
   const { limits } = stage.benchmark;
   if (limits === undefined) return true;
-  const figures = worstFigures([basicFigures(measured)]);
+  const figures = stageFigures(basicFigures(measured));
   const exceeded = exceededLimits(figures, limits);
-  inform(`\n${formatFigures(stage, figures, exceeded)}`);
+  inform(`\n${formatFigures(stage, stage.benchmark.flags, figures, exceeded)}`);
   if (exceeded.length === 0) return true;
   await explainMissedLimits(exceeded, measured, measured.replay, rebuild);
   return false;

@@ -9,6 +9,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import { type Stage } from "@glomers/exercises";
 import { inform } from "@glomers/terminal";
 import {
+  benchmarkFlags,
   checkStage,
   type Level,
   levelOf,
@@ -48,6 +49,8 @@ import { formatFigures, formatMiss } from "./stage_text.ts";
 
 /** The number of runs per worker that may be queued for an executable. */
 const QUEUED_RUNS = 8;
+/** The length of the run that is stored to explain a missed limit. */
+const SAMPLE_SECONDS = 4;
 
 export interface PooledSettings extends CheckSettings {
   readonly pools: StagePools;
@@ -78,20 +81,31 @@ export async function checkBySimulation(
     openPool,
     settings,
   );
-  const { figures, exceeded, overLimit, miss } = result;
-  const performance = miss
-    ? formatMiss(stage, miss)
-    : figures && formatFigures(stage, figures, exceeded);
+  const { figures, range, exceeded, overLimit, miss } = result;
+  const performance = miss ? formatMiss(stage, miss) : figures &&
+    formatFigures(stage, benchmarkFlags(stage), figures, exceeded, range);
   if (performance !== undefined) {
-    const { length } = result.seeds;
-    inform(
-      length === 1 ? "The run was valid." : `All ${length} runs were valid.`,
-    );
+    const { length } = result.seeds.filter(({ status }) => status === "passed");
+    // In fly.io's test, the heading of the figures counts the same runs.
+    if (length > 1 && !settings.flyIoOnly) {
+      inform(`All ${length} runs of the strict check were valid.`);
+    } else if (length > 0) inform("Every run was valid.");
     inform(`\n${performance}`);
   }
   if (overLimit !== undefined) {
     const { signal, rebuild } = settings;
-    // The shortened run of a benchmark that ended early should be valid too.
+    // A high maximum can be a single event, but the other misses show throughout.
+    const isSampled = exceeded.some((name) => name !== "max") &&
+      overLimit.run.timeLimitSeconds > SAMPLE_SECONDS;
+    const run = isSampled
+      ? { ...overLimit.run, timeLimitSeconds: SAMPLE_SECONDS }
+      : overLimit.run;
+    if (isSampled) {
+      inform(
+        `\nThe details below are from a run with ${SAMPLE_SECONDS} s of requests.`,
+      );
+    }
+    // A shortened run should be valid too.
     const expected = {
       ...overLimit.verdict,
       valid: true,
@@ -101,7 +115,7 @@ export async function checkBySimulation(
     const progress = new StageProgress("Storing the run for its report");
     // Unlike a failure, this run is not worth waiting for after an interruption.
     const stored = await replayIntoStore(
-      miss ? { run: overLimit.run, verdict: expected } : overLimit,
+      miss || isSampled ? { run, verdict: expected } : overLimit,
       (options) =>
         openPool({ ...options, signal, onProgress: progress.showRun }),
     )

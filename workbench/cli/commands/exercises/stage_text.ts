@@ -8,8 +8,10 @@ import { counted, fillLines } from "@glomers/common";
 import { type Figures, type Request, type Stage } from "@glomers/exercises";
 import { libraryCall, messagingCalls } from "@glomers/exercises/service-calls";
 import {
+  benchmarkFlags,
   describeSearch,
   describeStrictness,
+  type FigureRange,
   seedCount,
   type StageResult,
 } from "@glomers/search/exercises";
@@ -162,14 +164,17 @@ function formatFigure(key: keyof Figures, value: number): string {
     : `${Math.round(value)} ms`;
 }
 
-const benchmarkHeading = (flags: string): string =>
-  `Performance in a separate run without faults (${flags}):`;
+const benchmarkHeading = (flags: string, runs: number = 1): string =>
+  `Performance ${
+    runs > 1 ? `as the median of ${runs} runs` : "in a run"
+  } without faults (${flags}):`;
 
 /** Says why a benchmark ended early. */
 export function formatMiss(
-  { id, benchmark: { flags, limits = {} } }: Stage,
+  stage: Stage,
   { figure, atLeast, time }: NonNullable<StageResult["miss"]>,
 ): string {
+  const { id, benchmark: { limits = {} } } = stage;
   const limit = formatFigure(figure, limits[figure]!);
   const evidence = figure === "max"
     ? `A value was missing from a read ${
@@ -177,7 +182,7 @@ export function formatMiss(
     } after its acknowledgment.`
     : "The nodes had already sent more messages than that allows for the whole run.";
   return [
-    benchmarkHeading(flags),
+    benchmarkHeading(benchmarkFlags(stage)),
     wrap(
       `The run was stopped at ${
         (time / 1000).toFixed(1)
@@ -194,27 +199,43 @@ export function formatMiss(
 /** Compares the learner's figures with the limits and with our solution. */
 export function formatFigures(
   { benchmark }: Stage,
+  flags: string,
   figures: Figures,
   exceeded: readonly (keyof Figures)[],
+  range?: FigureRange,
 ): string {
-  const { flags, limits, reference } = benchmark;
+  const { limits, reference } = benchmark;
   const rows = figureKeys.map((key) => {
     const limit = limits?.[key];
     return [
       figureNames[key],
       formatFigure(key, figures[key]),
+      ...range
+        ? [
+          `${formatFigure(key, range.low[key])} to ${
+            formatFigure(key, range.high[key])
+          }`,
+        ]
+        : [],
       formatFigure(key, reference[key]),
       limit === undefined ? "none" : `< ${formatFigure(key, limit)}`,
       exceeded.includes(key) ? "too high" : "",
     ];
   });
-  const head = ["", "your node", "our solution", "limit", ""];
+  const head = [
+    "",
+    "your node",
+    ...range ? ["range"] : [],
+    "our solution",
+    "limit",
+    "",
+  ];
   const table = aligned([head, ...rows], (column) => column === 0);
   const latency = flags.startsWith("-w broadcast ")
     ? "the time until a value appears in every read"
     : "the time until a client receives the reply";
   return [
-    benchmarkHeading(flags),
+    benchmarkHeading(flags, range?.runs),
     indent(table.join("\n")),
     `Latency is ${latency}.`,
   ].join("\n");

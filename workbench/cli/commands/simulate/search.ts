@@ -17,7 +17,7 @@ import { type WorkloadAdvice } from "../../missing_workload.ts";
 import { untilInterrupted } from "../../terminal/interruption.ts";
 import { printResult } from "../../terminal/output.ts";
 import { Progress } from "@glomers/terminal/streams";
-import { formatNotes } from "../../terminal/run_text.ts";
+import { formatNotes, TIMING_ADVICE } from "../../terminal/run_text.ts";
 import { formatSpreads } from "../../terminal/sweep_text.ts";
 import { type SimulateOptions } from "./options.ts";
 
@@ -135,6 +135,9 @@ export async function search(
   const hasFigures = measured.length > 0 && (keepGoing || !tally.hasFailed);
   const figures = hasFigures ? spreadsOf(measured) : undefined;
   if (figures) inform(formatSpreads(figures, verbose));
+  if (figures?.stable_median_ms && run.timing !== "maelstrom") {
+    inform(TIMING_ADVICE);
+  }
   if (figures && size > MEASURED_SEEDS) {
     inform(
       `Only the first ${MEASURED_SEEDS} seeds are measured, to keep the search fast.`,

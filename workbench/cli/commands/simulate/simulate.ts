@@ -226,6 +226,7 @@ async function runSeeds(
           undefined,
         next: advice ? advice.next : nextCommand(options, verdict),
         reproduced,
+        hasOwnTiming: options.timing !== "maelstrom",
         explanation: explanation &&
           formatExplanation(explanation, {
             finding: result.findings[0],

@@ -108,6 +108,7 @@ export const sweepSyntax: Command = {
     ...maelstromRunFlags,
     ...workbenchRunFlags,
     ...virtualTimeFlags,
+    timing: { ...virtualTimeFlags.timing, default: "maelstrom" },
     ...sweepFlags,
   },
   hidden: jepsenFlags,
@@ -135,7 +136,14 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
   const stage = selection?.stage;
   const preset = stage && (simulatedFlyIoFlags(stage) ?? stage.benchmark.flags);
   // The user's flags come last, so they override those of the stage.
-  const words = [...preset?.split(" ") ?? [], "--seed", SEED, ...args];
+  const words = [
+    ...preset?.split(" ") ?? [],
+    "--seed",
+    SEED,
+    "--timing",
+    "maelstrom",
+    ...args,
+  ];
   const syntax = withWorkload(sweepSyntax, words);
   const given = new Arguments(words, syntax);
   if (stage && new Set(given.textsOf("workload")).size > 1) {

@@ -45,9 +45,12 @@ Deno.test(
       `${field("replay")} --json --no-report 2>log`,
       learner.root,
     );
-    assert.equal(
-      JSON.parse(replay.text).figures.stable.max,
-      parseInt(field("maximum latency")),
+    assert.match(field("replay"), /--timing maelstrom/);
+    const results = field("report").replace("report.html", "results.json");
+    const { figures } = JSON.parse(
+      Deno.readTextFileSync(`${learner.root}/${results}`),
     );
+    assert.deepEqual(JSON.parse(replay.text).figures, figures);
+    assert.ok(figures.stable.max >= 2000, "the replay shows the miss");
   },
 );

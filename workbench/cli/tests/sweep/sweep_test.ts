@@ -184,3 +184,25 @@ Deno.test(
     assert.match(read(report), /"hangs":"no"/);
   },
 );
+
+Deno.test(
+  "sweep: on no host does a stall count as a node's latency",
+  needs("slow", "python3", "go", "linux-x64"),
+  async () => {
+    using folder = folderWith({});
+    const source = `"${INSTALLATION}examples/broadcast.go"`;
+    const threaded = `"${INSTALLATION}dev/tools/reference/nodes/gives_up.py"`;
+    const { text } = await shell(
+      `go build -o native ${source}
+    "$GLOMERS" sweep -w broadcast --bin native --program ${source} --bin ${threaded} \\
+      --node-count 2 --rate 100 --time-limit 3 --seeds 1 --json --no-report 2>log`,
+      folder.path,
+    );
+    const { rows }: Sweep = JSON.parse(text);
+    assert.deepEqual(
+      rows.map(({ figures }) => figures.latency_p99_ms!.max < 1),
+      [true, true, true],
+      text,
+    );
+  },
+);

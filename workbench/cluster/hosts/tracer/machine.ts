@@ -68,6 +68,8 @@ export interface MachineOptions
   readonly onSync?: (ms: number) => void;
   /** The CPU time that one step may use, if the user has set it. */
   readonly stepSeconds?: number;
+  /** Whether threads stall at random, which exposes races. */
+  readonly hasStalls: boolean;
   nextVirtualPid(): number;
 }
 
@@ -125,6 +127,7 @@ export class Machine implements System {
     this.polling = new Polling(this, options.provenLoops);
     this.#cpuBudget = new CpuBudget(options.stepSeconds);
     this.#stalls = new Stalls(options.random, () => this.#random("stalls"));
+    if (!options.hasStalls) this.#stalls.quietUntil = Number.MAX_SAFE_INTEGER;
     this.#buffer = new CallBuffer(this.clock.page.block, (stream, bytes) => {
       this.polling.noteTransfer();
       if (!this.#isHalted && bytes.length > 0) this.output(stream, bytes);

@@ -25,10 +25,12 @@ import { Rejections } from "./rejections.ts";
 import { OpenRequests } from "./silence.ts";
 import { describePolling, describeUnmodeledWait } from "./unmodeled_waits.ts";
 
-export interface TracedOptions
-  extends
-    HostOptions,
-    Pick<MachineOptions, "folders" | "provenLoops" | "disk" | "stepSeconds"> {
+export interface TracedOptions extends
+  HostOptions,
+  Pick<
+    MachineOptions,
+    "folders" | "provenLoops" | "disk" | "stepSeconds" | "hasStalls"
+  > {
   /** The path of the executable, for messages. */
   readonly bin: string;
   readonly command: SpawnCommand;

@@ -39,6 +39,8 @@ export interface ModuleOptions extends ClockOptions {
   /** The budgets that all nodes of the run share. */
   readonly logBudget: LogBudget;
   readonly memoryBudget: MemoryBudget;
+  /** Whether writes stall at random, which exposes races. */
+  readonly hasStalls: boolean;
   /** The disk's properties. @default no disk */
   readonly disk?: DiskOptions;
 }
@@ -110,6 +112,7 @@ export class ModuleNode implements NodeHost {
       time: () => scheduler.now(),
       clock: () => clock?.at(scheduler.now()) ?? scheduler.now(),
       timing: incarnationRandom.fork("timing"),
+      hasStalls: this.options.hasStalls,
       randomByte: () => incarnationRandom.integer(256),
       after: (ms, callback) =>
         scheduler.after(ms, () => {

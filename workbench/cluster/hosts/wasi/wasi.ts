@@ -50,6 +50,8 @@ export interface WasiWorld {
    * machine.
    */
   readonly timing: Random;
+  /** Whether writes stall at random, which exposes races. */
+  readonly hasStalls: boolean;
   /** Called just before the module starts or resumes. */
   readonly onRun: () => void;
   /** Writes to stdout (1) or stderr (2). */
@@ -481,7 +483,8 @@ export class Wasi {
   }
 
   #writeOrStall(fd: number, list: number, count: number, at: number): number {
-    const mayStall = fd !== 0 && this.#nonblocking.has(fd);
+    const mayStall = this.world.hasStalls && fd !== 0 &&
+      this.#nonblocking.has(fd);
     if (mayStall && this.#stalls.stalls(fd)) return errno.again;
     return this.#write(fd, list, count, at);
   }

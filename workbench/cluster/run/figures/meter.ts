@@ -19,30 +19,36 @@ export interface TrafficRate {
 export class Meter {
   /** The size of the bodies that servers have sent each other, as UTF-8 JSON. */
   bytes = 0;
-  /** The traffic while the clients waited for their final operations. */
+  /** The traffic shortly before the final operations. */
   idleTraffic: TrafficRate | undefined;
   /** The shortest timeout of a client's request, in ms. */
   clientTimeout: number = Infinity;
-  #messages = 0;
+  readonly #idle = { since: Infinity, messages: 0, bytes: 0 };
 
-  readonly onMessage: JournalSink = ({ type, packet }) => {
+  readonly onMessage: JournalSink = ({ type, packet, time }) => {
     if (type !== "send" || involvesClient(packet)) return;
-    this.#messages++;
-    this.bytes += utf8Length(packet.text);
+    const bytes = utf8Length(packet.text);
+    this.bytes += bytes;
+    if (time < this.#idle.since) return;
+    this.#idle.messages++;
+    this.#idle.bytes += bytes;
   };
 
   onRequest(timeout: number = CLIENT_TIMEOUT): void {
     this.clientTimeout = Math.min(this.clientTimeout, timeout);
   }
 
-  /** Begins a period without requests, and returns the function that ends it. */
-  beginIdle(seconds: number): () => void {
-    const messages = this.#messages;
-    const { bytes } = this;
+  /**
+   * Begins a period without requests, and returns the function that ends it. Only
+   * its second half counts, because the last requests still cause traffic at first.
+   */
+  beginIdle(now: number, seconds: number): () => void {
+    const half = seconds / 2;
+    this.#idle.since = now + half * 1000;
     return () => {
       this.idleTraffic = {
-        messagesPerSecond: (this.#messages - messages) / seconds,
-        bytesPerSecond: (this.bytes - bytes) / seconds,
+        messagesPerSecond: this.#idle.messages / half,
+        bytesPerSecond: this.#idle.bytes / half,
       };
     };
   }

@@ -44,7 +44,7 @@ export interface RunFigures extends BasicFigures {
   /** The bytes in the bodies of the messages that `msgsPerOp` counts. */
   readonly bytesPerOp?: number;
   /**
-   * The traffic between the end of the load and the final reads. Absent if the
+   * The traffic in the last five seconds before the final reads. Absent if the
    * run has no such period.
    */
   readonly idleTraffic?: TrafficRate;

@@ -107,3 +107,20 @@ Deno.test("run figures: an outage gets a note once it reaches the timeout of the
   assert.deepEqual(notes, []);
   assert.equal(figures!.idleTraffic, undefined);
 });
+
+Deno.test("run figures: the traffic that the last requests cause is not idle traffic", async () => {
+  const delaying: Program = (node) =>
+    node.serve("g-counter", {
+      read: () => ({ type: "read_ok", value: 0 }),
+      add() {
+        node.after(1000, () => node.linKv.write("late", 1));
+        return { type: "add_ok" };
+      },
+    });
+  const { figures } = await run(
+    delaying,
+    "-w g-counter --rate 50 --time-limit 1",
+  );
+  assert.ok(figures!.msgsPerOp! > 0);
+  assert.equal(figures!.idleTraffic!.messagesPerSecond, 0);
+});

@@ -128,6 +128,7 @@ export function Result(
           <Performance
             stage={stage}
             figures={result.figures}
+            range={result.range}
             exceeded={result.exceeded}
           />
         )}

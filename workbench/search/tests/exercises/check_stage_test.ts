@@ -12,7 +12,7 @@ import {
 import { type StageResult } from "../../exercises/stage_result.ts";
 import { inOrder, type Seeds } from "../../seeds.ts";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
-import { floodGrid } from "./answers/broadcast.ts";
+import { floodGrid, retryFor } from "./answers/broadcast.ts";
 import { programAt, runnerOf, stageNamed } from "./runner.ts";
 import { needs } from "@glomers/test-support";
 
@@ -75,13 +75,9 @@ Deno.test("checkStage: a node that never acknowledges fails", async () => {
 });
 
 Deno.test("checkStage: a figure that equals its limit fails", async () => {
-  const stage = fewSeeds("3b");
-  const { figures } = await check(stage, floodGrid(1));
-  const limits = { msgsPerOp: figures!.msgsPerOp, max: figures!.max + 1 };
-  const benchmark = { ...stage.benchmark, limits };
-  const result = await check({ ...stage, benchmark }, floodGrid(1));
+  const result = await checkWithMedians(400, 400, 400);
   assert.equal(result.status, "failed");
-  assert.deepEqual(result.exceeded, ["msgsPerOp"]);
+  assert.deepEqual(result.exceeded, ["median"]);
 });
 
 Deno.test("checkStage: an invalid benchmark run fails", async () => {
@@ -208,5 +204,51 @@ Deno.test("checkStage: a language has the same runs and faults on every host", a
       await jobsOf({ level, hasFewerRuns: true }),
       await jobsOf({ level, isExecutable: true }),
     );
+  }
+});
+
+/** Checks an executable whose successive runs of 3d have the given medians. */
+function checkWithMedians(...medians: number[]): Promise<StageResult> {
+  const run = () => {
+    const median = medians.shift() ?? assert.fail("too many runs");
+    const figures = { msgsPerOp: 1, stable: { median, max: 0 } };
+    return Promise.resolve(
+      { valid: true, asMaelstrom: { valid: true }, figures } as Verdict,
+    );
+  };
+  return checkStage(stageNamed("3d"), {
+    program: "node",
+    isExecutable: true,
+    level: "fly.io",
+    runner: { all: (jobs) => inOrder(jobs, run, 1) },
+  });
+}
+
+for (
+  const [medians, status, median, isClose] of [
+    [[200], "passed", 200, false],
+    [[700], "failed", 700, false],
+    [[390, 370, 380], "passed", 380, false],
+    [[390, 420, 410, 430], "failed", 415, true],
+    [[410, 390, 420, 380, 370], "passed", 390, true],
+  ] as const
+) {
+  Deno.test(`checkStage: runs with the medians ${medians} have ${status} at a limit of 400`, async () => {
+    const result = await checkWithMedians(...medians);
+    assert.deepEqual([result.status, result.figures?.median], [status, median]);
+    assert.equal(result.range?.runs ?? 1, medians.length);
+    assert.equal(result.range?.high.median ?? median, Math.max(...medians));
+    assert.equal(result.notes?.length ?? 0, isClose ? 1 : 0);
+  });
+}
+
+Deno.test("checkStage: fly.io's test has a long partition, but none that Maelstrom cannot draw", async () => {
+  for (const [seconds, expected] of [[17, "failed"], [21, "passed"]] as const) {
+    const { status } = await check(stageNamed("3c"), retryFor(seconds), {
+      level: "fly.io",
+      stopAtFirstFailure: true,
+      reduce: (failure) => Promise.resolve({ ...failure, runs: 0 }),
+    });
+    assert.equal(status, expected);
   }
 });

@@ -65,9 +65,9 @@ Deno.test("sweep: failed runs are named, and left out of the figures", async () 
   );
 });
 
-Deno.test("sweep: the worst seed decides whether a row meets the limits", async () => {
+Deno.test("sweep: the median decides whether a row meets the limits", async () => {
   const result = await sweep((program, seed) =>
-    valid(program === "b" ? 19 : 5 * seed)
+    valid(program === "b" ? 5 * seed : 9 * seed)
   );
   assert.deepEqual(result.rows.map((row) => row.meetsLimits), [false, true]);
   assert.deepEqual(conclusionsOf(result), [

@@ -70,6 +70,9 @@ testPage(
     const { page, problems } = shown;
     await page.getByRole("img", { name: "Messages per operation against wait" })
       .waitFor();
+    assert.equal(await page.locator("canvas").count(), 5);
+    await page.locator("summary").click();
+    await page.locator("details canvas").first().waitFor();
     assert.equal(await page.locator("canvas").count(), 8);
     await page.getByRole("button", { name: "mode" }).click();
     const width = async (i: number) =>

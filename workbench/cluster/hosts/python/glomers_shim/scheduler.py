@@ -71,12 +71,13 @@ class Scheduler:
         self._no_stall_before = 0.0
         self._switches_at_locks = False
 
-    def start(self, seed: str, switches_at_locks: bool) -> None:
+    def start(self, seed: str, switches_at_locks: bool, has_stalls: bool) -> None:
         """Wait for the first step of a new node."""
         self._switches_at_locks = switches_at_locks
         self.current.real_ident = get_real_ident()
         self._random.seed(f"{seed}/threads")
-        self._stall_probability = self._random.choice(_STALL_PROBABILITIES)
+        if has_stalls:
+            self._stall_probability = self._random.choice(_STALL_PROBABILITIES)
         self.current.ident = self._last_ident = self._random.getrandbits(46)
         # An ending thread must keep the interpreter's lock until it has cleaned up.
         sys.setswitchinterval(_SWITCH_INTERVAL_SECONDS)

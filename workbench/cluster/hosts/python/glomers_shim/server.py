@@ -37,7 +37,7 @@ def _run_node(path: str, obstacle: str | None) -> None:
     entropy.start(settings["seed"], settings["pid"])
     identities.start(settings["seed"])
     scheduler.step_seconds = settings["stepSeconds"]
-    scheduler.start(settings["seed"], settings["switchAtLocks"])
+    scheduler.start(settings["seed"], settings["switchAtLocks"], settings["hasStalls"])
     threads.start()
     clocks.start(settings["startDate"], settings["clockOffset"])
     guard.start(settings["folder"])

@@ -56,6 +56,18 @@ Deno.test("processes: the run of a test stays out of the user's store", async ()
   assert.ok(!storePath.startsWith(`${Deno.cwd()}/store/`), storePath);
 });
 
+Deno.test("processes: clients take turns", needs("node"), async () => {
+  const { storePath } = await run([
+    `--bin=${here("../../../../../dev/test_support/nodes/echo.mjs")}`,
+    "--concurrency=200",
+    "--rate=50",
+  ]);
+  const clients = read(`${storePath}/history.jsonl`).trim().split("\n")
+    .map((line) => JSON.parse(line)).filter(({ type }) => type === "invoke")
+    .map(({ process }) => process);
+  assert.deepEqual(clients, [...clients.keys()]);
+});
+
 /** Asserts that a run ended with an error, and returns the error's text. */
 function errorOf({ valid, findings, explanation }: TestResult): string {
   assert.equal(valid, false);

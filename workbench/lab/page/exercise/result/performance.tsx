@@ -7,6 +7,7 @@ import { type Figures, type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
 import { count } from "@glomers/viewer/text";
 import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
+import { type FigureRange } from "@glomers/search/exercises";
 
 interface Figure {
   readonly key: keyof Figures;
@@ -40,9 +41,10 @@ export function figuresToCompare(
   );
 }
 
-export function Performance({ stage, figures, exceeded }: {
+export function Performance({ stage, figures, range, exceeded }: {
   readonly stage: Stage;
   readonly figures: Figures;
+  readonly range?: FigureRange;
   readonly exceeded: readonly (keyof Figures)[];
 }) {
   const { limits, reference } = stage.benchmark;
@@ -58,7 +60,9 @@ export function Performance({ stage, figures, exceeded }: {
         {exceeded.length > 0 && "Every run was valid. "}
         {limits === undefined &&
           `Stage ${stage.id} has no performance limits. `}
-        These figures were measured in a separate run without faults, with{" "}
+        These figures {range
+          ? `are the medians of ${range.runs} separate runs`
+          : "were measured in a separate run"} without faults, with{" "}
         {counted(nodeIds.length, "node")} and{" "}
         {latencyMs === 0 ? "no" : `a ${latencyMs} ms`} network delay.{" "}
         {latencyDefinition(stage)}
@@ -92,6 +96,8 @@ export function Performance({ stage, figures, exceeded }: {
               <b>{name}</b>
               {limit !== undefined && (
                 <span>
+                  {range &&
+                    `${format(range.low[key])} to ${format(range.high[key])}, `}
                   {isExceeded ? "must be below" : "limit"} {format(limit)}
                 </span>
               )}
