@@ -97,11 +97,20 @@ export function hostFields(
   return { isExecutable: true, host: isEarlierReplay ? "tracer" : "python" };
 }
 
-/** Explains why a program runs on a host that its flag does not imply. */
+/** Explains why a program runs on a host that its flag does not imply, or could. */
 export function explainChoice(
   { program, isExecutable }: SimulatedRun,
   host: Host,
 ): string | undefined {
+  if (
+    host === "process" && isFile(program) &&
+    chooseHost({ program }) === "typescript"
+  ) {
+    return `${
+      displayPath(program)
+    } exports its node, so you can pass it to --program ` +
+      "instead, which is about ten times as fast and shrinks failures further.";
+  }
   if (Boolean(isExecutable) === (host === "process")) return undefined;
   const reasons: Readonly<Record<Host, string>> = {
     process: "is an executable or a script, so it runs as a process, " +

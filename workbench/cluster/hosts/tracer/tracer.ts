@@ -18,6 +18,7 @@ import { Random } from "@glomers/common/random";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import {
   hasExecutePermission,
+  namesDeno,
   startCommand,
 } from "../executables/executable.ts";
 import { type Launcher, type ReviewedResult } from "../launcher.ts";
@@ -44,6 +45,7 @@ import {
   randomIdle,
   type VirtualWorld,
 } from "../virtual_world.ts";
+import { createDenoCache } from "./deno_cache.ts";
 
 /**
  * The kernel's limit on process IDs. Virtual IDs are above it, so a signal that
@@ -100,7 +102,9 @@ export class Tracer implements TracedProgram, Disposable {
       });
     }
     const env = tracedEnvironment(
-      process.env,
+      namesDeno(run.program)
+        ? { ...process.env, DENO_DIR: createDenoCache(root) }
+        : process.env,
       this.#folders.temporary,
       nodeEnvironment(run),
     );
