@@ -41,6 +41,9 @@ function termsOfChange({ path, before, after }: VariableChange): string[] {
   return [...termsIn(keys), ...termsIn([before, after], names.at(-1))];
 }
 
+const isFromServer = ({ message }: Moment): boolean =>
+  message !== undefined && !isClient(message.src);
+
 export class DataFlow {
   readonly #terms = new Map<Moment, ReadonlySet<string>>();
   /** The moments that may have stored each term, by "NODE TERM". */
@@ -50,8 +53,13 @@ export class DataFlow {
   /** The message that first brought each term to each node, by "NODE TERM". */
   readonly #sources = new Map<string, Moment>();
   readonly #counts = new Map<string, number>();
+  /** Whether no message between servers changed a variable that is visible. */
+  readonly #hasHiddenState: boolean;
 
   constructor(private readonly index: MessageIndex) {
+    this.#hasHiddenState = !index.moments.some((moment) =>
+      isFromServer(moment) && index.changesIn(moment).length > 0
+    );
     for (const moment of index.moments) {
       const { message, node } = moment;
       const terms = new Set([
@@ -80,7 +88,8 @@ export class DataFlow {
   #variablesOf(moment: Moment): string[] {
     const { message, node, loss } = moment;
     if (loss !== undefined) return [];
-    if (this.index.nodesWithVariables.has(node)) {
+    const isHidden = this.#hasHiddenState && isFromServer(moment);
+    if (this.index.nodesWithVariables.has(node) && !isHidden) {
       return this.index.changesIn(moment).map(({ path }) => `${path[0]}`);
     }
     return message ? [message.type] : moment.logs.length > 0 ? ["log"] : [];

@@ -83,7 +83,8 @@ export class MessageIndex {
     const arrivals = new Map<string, Moment[]>();
     for (const moment of this.moments) {
       const { message, node, loss } = moment;
-      if (moment.steps.length > 0) this.nodesWithVariables.add(node);
+      // State in a closure or in WebAssembly leaves every variable unchanged.
+      if (this.changesIn(moment).length > 0) this.nodesWithVariables.add(node);
       const earlier = arrivals.getOrInsert(node, []);
       if (message === undefined) {
         this.#recent.set(moment, earlier.slice(-MAX_RECENT));
