@@ -1,6 +1,7 @@
 /**
- * A simulated cluster for unit tests of node programs. See docs/library.md.
+ * Simulates, fuzzes and unit-tests node programs inside a test runner. See
+ * docs/library.md.
  *
  * @module
  */
-export * from "@glomers/cluster/testing";
+export * from "@glomers/search/testing";

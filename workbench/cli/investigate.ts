@@ -6,29 +6,25 @@
  */
 import { relative } from "node:path";
 import process from "node:process";
-import { counted } from "@glomers/common";
 import { plain } from "@glomers/checkers/findings";
 import { commandFor, simulateCommandFor } from "@glomers/cluster/options";
 import { type FailingRun, type SeedRunner, type Seeds } from "@glomers/search";
 import {
   describeStop,
   formatExplanation,
+  formatSize,
   type FoundFailure,
   isReducible,
   type ReducedFailure,
   reduceFailure,
   type ReduceOptions,
   replayable,
-  sizeOfFailure,
 } from "@glomers/search/explain";
 import { ignoringLimits, startCpuStopwatch } from "@glomers/search/pool";
-import {
-  defaultShrinkRuns,
-  FAILURE_CPU_SECONDS,
-} from "@glomers/search/shrink-budget";
+import { CPU_LIMITS, defaultShrinkRuns } from "@glomers/search/shrink-budget";
 import { inform } from "@glomers/terminal";
 import { ProgressLine } from "@glomers/terminal/streams";
-import { type ShrinkLimits } from "./shrink_flags.ts";
+import { type ShrinkLimits } from "@glomers/search/shrink-flags";
 import {
   type PoolOpener,
   replayIntoStore,
@@ -41,12 +37,6 @@ const UNRECORDED = {
   steps: [],
   note:
     "The variables were recorded only for the shrunk run. Replay this run to record them.",
-};
-
-/** The default limits. The rest of the time is for analyzing, storing and reporting. */
-const CPU_LIMITS = {
-  seconds: 0.6 * FAILURE_CPU_SECONDS,
-  graceSeconds: 0.15 * FAILURE_CPU_SECONDS,
 };
 
 /** A failure after shrinking, with its stored replay. */
@@ -171,14 +161,6 @@ export function explanationText(
     })
     : [];
   return variables?.note ? [...paragraphs, variables.note] : paragraphs;
-}
-
-/** Formats the size of a run, as in "3 operations and 1 fault step". */
-export function formatSize(failure: FailingRun): string {
-  const { operations, faults, steps } = sizeOfFailure(failure);
-  return `${counted(operations, "operation")} and ${
-    counted(faults + steps, "fault step")
-  }`;
 }
 
 class ShrinkProgress extends ProgressLine {

@@ -37,3 +37,7 @@ export function fillLines(words: readonly string[], width: number): string[] {
   }
   return lines;
 }
+
+/** Formats a count with thousands separators and its noun: `1,200 runs`. */
+export const countOf = (count: number, noun: string): string =>
+  counted(count, noun, count.toLocaleString("en"));

@@ -5,7 +5,7 @@
  * @module
  */
 import { UnsupportedError } from "@glomers/cluster/errors";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, withoutLogs } from "@glomers/cluster/options";
 import { inOrder, type SeedRunner, type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 
@@ -88,12 +88,7 @@ export async function isRepeatable(
 ): Promise<boolean> {
   if (verdict.hash === undefined) return true;
   // The first run has already printed the logs.
-  const silent = {
-    ...run,
-    logStderr: false,
-    logNetSend: false,
-    logNetRecv: false,
-  };
+  const silent = withoutLogs(run);
   const replay = await unknownAtLimit(pool.run({ run: silent, want: "hash" }));
   return replay.hash === verdict.hash && replay.valid === verdict.valid;
 }

@@ -62,6 +62,7 @@ export interface SeedDescription {
  * state left by earlier runs or, for a traced program, on real inputs.
  *
  * @param explain returns the paragraphs to print after the findings
+ * @param formatReplay returns the text that repeats a run
  */
 export async function describeSeed(
   { run }: SeedJob,
@@ -69,6 +70,7 @@ export async function describeSeed(
   pool: Pick<SeedRunner, "runAlone">,
   options: FormatOptions = {},
   explain: (findings: readonly Finding[]) => string[] = () => [],
+  formatReplay: typeof commandFor = commandFor,
 ): Promise<SeedDescription> {
   // An aborted run would exceed its limit again.
   const rerun = verdict.isAborted
@@ -83,7 +85,7 @@ export async function describeSeed(
   // No replay would match the hash of a traced run that does not repeat.
   const hasHash = rerun !== undefined && (isReproduced || !run.isExecutable);
   const journalHash = hasHash ? shortHash(rerun) : undefined;
-  const replay = commandFor({ ...run, journalHash });
+  const replay = formatReplay({ ...run, journalHash });
   const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
   const { valid, kinds, asMaelstrom } = verdict;
   const explanation = isReproduced ? explain(findings) : [];

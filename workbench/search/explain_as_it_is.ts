@@ -25,3 +25,7 @@ export async function explainAsItIs(
   );
   return explanation;
 }
+
+/** Checks whether a run is the replay of one that `fuzz` or shrinking produced. */
+export const isFromSearch = (run: FailingRun["run"]): boolean =>
+  run.timedRandomness || run.keepOps !== undefined;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { refusals } from "@glomers/cluster/machine-guard";
+import { refusals } from "@glomers/cluster/web-guard";
 import type { Unusable } from "./verdict.ts";
 
 const MAX_PERMISSION_ERRORS = 100;

@@ -9,7 +9,7 @@ import { isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { unescape } from "node:querystring";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { constants, runInThisContext } from "node:vm";
+import vm, { runInThisContext } from "node:vm";
 import {
   type Breakpoints,
   LIBRARY_NAMES,
@@ -27,7 +27,7 @@ import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
 import { type ProgramImports } from "./pool/dependencies.ts";
 
-const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
+export const LIBRARY_FOLDER: string = `${INSTALLATION}lib/`;
 
 /** Matches the files that only the runtime can load. */
 const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;
@@ -40,12 +40,22 @@ const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;
 export async function loadProgramFile(
   path: string,
   breakpoints?: Breakpoints,
-  imports: ProgramImports = {},
+  { aliases = [], nodeFile }: ProgramImports = {},
 ): Promise<LoadedProgram> {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new RunError(`--program: there is no file ${path}`);
   }
-  return await loadProgram(path, { ...fileHost(imports), breakpoints });
+  const withoutAlias = (specifier: string, importer: string): string => {
+    const href = urlOf(importer);
+    return aliases.find((alias) =>
+      alias.specifier === specifier && alias.importer === href
+    )?.url ?? specifier;
+  };
+  return await loadProgram(path, {
+    ...fileHost(withoutAlias),
+    nodeFile,
+    breakpoints,
+  });
 }
 
 /** Returns the URL of one of the program's modules. */
@@ -61,16 +71,20 @@ function pathOf(specifier: string, importer: string): string | undefined {
 }
 
 /** Returns a function that imports a module as the given file would. */
-const importerIn = (
+export const importerIn = (
   file: string,
 ): (specifier: string, options?: object) => Promise<Namespace> =>
-  runInThisContext("(specifier, options) => import(specifier, options)", {
-    filename: urlOf(file),
-    importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
-  });
+  // Node.js would warn of an experimental feature, and gets resolved URLs anyway.
+  globalThis.Deno === undefined
+    ? (url, options) => import(url, options)
+    : runInThisContext("(specifier, options) => import(specifier, options)", {
+      filename: urlOf(file),
+      importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+    });
 
 /** Checks whether this process lacks the permission to import a module. */
 function isImportDenied(specifier: string, path?: string): boolean {
+  if (globalThis.Deno === undefined) return false;
   if (path === undefined) {
     const host = URL.parse(specifier)?.host;
     if (!host) return false;
@@ -80,17 +94,13 @@ function isImportDenied(specifier: string, path?: string): boolean {
   return Deno.permissions.querySync({ name: "read", path }).state !== "granted";
 }
 
-function fileHost({ aliases = [], nodeFile }: ProgramImports): ModuleHost {
-  const withoutAlias = (specifier: string, importer: string): string => {
-    const href = urlOf(importer);
-    return aliases.find((alias) =>
-      alias.specifier === specifier && alias.importer === href
-    )?.url ?? specifier;
-  };
+/** @param withoutAlias returns the URL that a name stands for, or else the name */
+export function fileHost(
+  withoutAlias: (specifier: string, importer: string) => string,
+): ModuleHost {
   const fileOf = (specifier: string, importer: string): string | undefined =>
     pathOf(withoutAlias(specifier, importer), importer);
   return {
-    nodeFile,
     isLibrary(specifier, importer) {
       const file = fileOf(specifier, importer);
       if (file === undefined) return LIBRARY_NAMES.includes(specifier);

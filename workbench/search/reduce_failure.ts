@@ -30,6 +30,7 @@ import { defaultShrinkRuns } from "./shrink/default_budget.ts";
 import { needsEveryPart, shrink } from "./shrink/shrink.ts";
 import { Shrinker } from "./shrink/shrinker.ts";
 import { type StopReason } from "./shrink/stop_reason.ts";
+import { counted } from "@glomers/common";
 
 /** The share of the budget that is not kept for verifying and explaining the result. */
 const SHRINKING_SHARE = 0.9;
@@ -213,4 +214,25 @@ function isWithin(space: SearchSpace, run: SimulatedRun): boolean {
   const hasCut = run.faultScript?.steps.some((step) => step.do === "cut");
   return hasFixedSettings(space, run) &&
     (!hasCut || space.base.nemesis.includes("partition"));
+}
+
+/** Formats the size of a run, as in "3 operations and 1 fault step". */
+export function formatSize(failure: FailingRun): string {
+  const { operations, faults, steps } = sizeOfFailure(failure);
+  return `${counted(operations, "operation")} and ${
+    counted(faults + steps, "fault step")
+  }`;
+}
+
+/** Returns a sentence that compares a failure before and after shrinking. */
+export function formatReduction(
+  original: FailingRun,
+  smallest: FailingRun,
+): string {
+  const [from, to] = [original, smallest].map(formatSize);
+  const change = from === to
+    ? `The run has ${to}`
+    : `Shrunk from ${from} to ${to}`;
+  const nodes = counted(smallest.run.nodeIds.length, "node");
+  return `${change} on ${nodes}, not counting the final reads.`;
 }

@@ -12,6 +12,7 @@ import {
   type JournalSink,
 } from "@glomers/cluster";
 import { describeTypes, SAMPLE } from "./message_types.ts";
+import { realNow } from "@glomers/cluster/simulation";
 
 /** An observer that is notified whenever a watched node runs. */
 export interface NodeWatcher {
@@ -40,9 +41,6 @@ export interface SeedProgress {
   readonly traffic?: string;
 }
 
-// Save the real clock now, because access to it is blocked during a simulation.
-const now = performance.now.bind(performance);
-
 /** The interval between reports, in real ms. */
 const INTERVAL = 100;
 /** The number of events between readings of the real clock. */
@@ -67,7 +65,7 @@ export class SeedProgressReporter {
   readonly #lastReceived = new Map<string, JournalEvent["packet"]>();
   #running: Pick<SeedProgress, "lastNode" | "received"> | undefined;
   #events = 0;
-  #reportedAt = now();
+  #reportedAt = realNow();
 
   /**
    * @param hasBuiltInChecker whether the run's workload is a built-in one, as
@@ -100,9 +98,9 @@ export class SeedProgressReporter {
     this.#reach.time = time;
     if (
       ++this.#events % this.eventsPerCheck > 0 ||
-      now() - this.#reportedAt < INTERVAL
+      realNow() - this.#reportedAt < INTERVAL
     ) return;
-    this.#reportedAt = now();
+    this.#reportedAt = realNow();
     this.report(this.progress);
   };
 

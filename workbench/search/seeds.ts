@@ -69,3 +69,15 @@ export async function runOne(
   for await (const [, verdict] of seeds.all([job])) return verdict;
   return undefined;
 }
+
+/** Yields the results of a search until a signal closes its workers. */
+export async function* untilInterrupted<T>(
+  results: AsyncIterable<T>,
+  signal: AbortSignal,
+): AsyncGenerator<T> {
+  try {
+    yield* results;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}

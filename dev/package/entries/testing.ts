@@ -1,1 +1,1 @@
-export * from "@glomers/cluster/testing";
+export * from "@glomers/search/testing";

@@ -123,7 +123,7 @@ Deno.test("examples: every public function, class and method has an example", as
   const examples = examplesOf(await documentation());
   const without = [...examples].filter(([, codes]) => codes.length === 0);
   assert.deepEqual(without.map(([name]) => name), []);
-  assert.ok(examples.has("Node.rpc") && examples.has("TestCluster.call"));
+  assert.ok(examples.has("Node.rpc") && examples.has("PortableCluster.call"));
 });
 
 Deno.test("docs: docs/library.md matches the library's exports", async () => {
@@ -143,7 +143,7 @@ Deno.test("docs: docs/library.md matches the library's exports", async () => {
   ]
     .map(([, first, other]) => first ?? other)
     .map((name) =>
-      name.replace(/^node\./, "Node.").replace(/^cluster\./, "TestCluster.")
+      name.replace(/^node\./, "Node.").replace(/^cluster\./, "PortableCluster.")
     );
   assert.ok(named.length > 30, `only ${named}`);
   assert.deepEqual(named.filter((name) => !known.includes(name)), []);
@@ -216,7 +216,9 @@ Deno.test(
       // Other examples import these files by name.
       const node = "max_register_node.ts";
       await write(node, codeOf("docs/extending.md", node));
-      await write("watch.ts", codeOf("docs/library.md", "watch.ts"));
+      for (const name of ["watch.ts", "my_store.ts"]) {
+        await write(name, codeOf("docs/library.md", name));
+      }
       const all = `${folder}/all_test.ts`;
       const imports = names.map((name) =>
         `await import("./${name}").catch((error) =>

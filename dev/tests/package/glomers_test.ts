@@ -17,6 +17,7 @@ import { escapeInlineScript, runDeno } from "@glomers/bundles";
 import { linesOf } from "@glomers/common";
 import manifest from "../../../package.json" with { type: "json" };
 import { needs } from "@glomers/test-support";
+import { testReadmeExample, testRunners } from "./test_runners.ts";
 
 // cspell:ignore bnonlinearizable
 
@@ -217,6 +218,7 @@ for (
         assert.match(out, /\blost\b/);
       },
     });
+    await test.step("the test passes in Deno", () => testReadmeExample(there));
     await test.step("the history has write skew", async () => {
       const { code, out, err } = await there.run(
         `npx glomers check ${examples}/doctors.jsonl ` +
@@ -227,6 +229,10 @@ for (
     });
   });
 }
+
+testPackage("glomers/testing works in each test runner", async (test) => {
+  await testRunners(test, await projects.fromArchive());
+});
 
 testPackage("a killed command leaves no process running", async (test) => {
   await testKilledCommands(test, (await projects.fromArchive()).folder);

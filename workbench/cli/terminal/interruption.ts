@@ -80,15 +80,3 @@ export async function withoutSignalHandlers<T>(
     for (const entry of listeners) Deno.addSignalListener(...entry);
   }
 }
-
-/** Yields the results of a search until a signal closes its workers. */
-export async function* untilInterrupted<T>(
-  results: AsyncIterable<T>,
-  signal: AbortSignal,
-): AsyncGenerator<T> {
-  try {
-    yield* results;
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  }
-}

@@ -29,7 +29,7 @@ import { attemptFlags } from "../commands/exercises/attempt.ts";
 import { fuzzSyntax } from "../commands/fuzz/options.ts";
 import { simulateSyntax } from "../commands/simulate/options.ts";
 import { parseTestOptions } from "../commands/test.ts";
-import { shrinkFlags } from "../shrink_flags.ts";
+import { shrinkFlags } from "@glomers/search/shrink-flags";
 
 const BASE = "-w echo --program node.ts --seed a".split(" ");
 

@@ -45,6 +45,7 @@ export {
   maelstromRunFlags,
   maelstromVerdictFlag,
   OPTION_ROWS,
+  optionFlags,
   type OptionKey,
   type OptionRow,
   rowsWithRole,
@@ -60,6 +61,7 @@ export {
   printsLogs,
   type RunOptions,
   type SimulatedRun,
+  withoutLogs,
 } from "../options/run_options.ts";
 export { isModulePath, objectsWith } from "../base/user_file.ts";
 export {

@@ -8,6 +8,7 @@ export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
 export {
   currentScope,
   NodeScope,
+  outsideScopes,
 } from "../hosts/typescript/globals/node_scope.ts";
 export { hostFeatures } from "../hosts/typescript/globals/host_features.ts";
 export { installVirtualGlobals } from "../hosts/typescript/globals/virtual_globals.ts";
@@ -26,3 +27,4 @@ export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
 export { canSuspend } from "../hosts/wasi/wasi.ts";
 export { keepReport } from "../hosts/output/uncaught.ts";
 export { ExitSignal } from "../hosts/typescript/globals/node_process.ts";
+export { EventFlood, realNow } from "../clock/scheduler.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-export { knownWorkload } from "../workloads/by_name.ts";
+export { knownWorkload, workloadChoices } from "../workloads/by_name.ts";
 export {
   beyond,
   type Challenge,
@@ -22,7 +22,7 @@ export {
   testArguments,
   timeLimit,
 } from "../options/challenges.ts";
-export { workloadSpecs } from "../workloads/mod.ts";
+export { type BuiltInWorkloads, workloadSpecs } from "../workloads/mod.ts";
 export {
   best,
   type Published,

@@ -6,6 +6,9 @@
  */
 import { afterPromiseJobs, eventLoopTurn } from "./promise_jobs.ts";
 
+/** The real clock, which is saved here because a simulation replaces it. */
+export const realNow: () => number = performance.now.bind(performance);
+
 /** A scheduled callback that can be canceled. */
 export interface Timer {
   cancel(): void;
@@ -203,6 +206,12 @@ export class RealScheduler implements Scheduler {
   }
 }
 
+/** The error of a run whose events multiply, or never let time advance. */
+export class EventFlood extends Error {}
+
+/** The number of pending events, or of events at one instant, that is a flood. */
+const MAX_EVENTS = 1_000_000;
+
 /**
  * A scheduler that runs as fast as possible by advancing its clock to the next
  * event. It drains the microtask queue after each event, so promise callbacks
@@ -230,6 +239,11 @@ export class VirtualScheduler implements Scheduler {
   #nextImmediate = 0;
   #now = 0;
   readonly #holds = new Set<() => boolean>();
+  /** The number of events since time last advanced. */
+  #eventsNow = 0;
+
+  /** @param stopsFloods true if no other process could end an endless run */
+  constructor(private readonly stopsFloods: boolean = false) {}
 
   now(): number {
     return this.#now;
@@ -278,6 +292,22 @@ export class VirtualScheduler implements Scheduler {
     return this.onIdle?.() ? this.#pop() : this.#queue.pop();
   }
 
+  /** @throws {EventFlood} */
+  #checkFlood(): void {
+    const pending = this.#queue.size + this.#immediate.length -
+      this.#nextImmediate;
+    if (Math.max(pending, this.#eventsNow) <= MAX_EVENTS) return;
+    const state = pending > MAX_EVENTS
+      ? "were pending"
+      : "were handled without any time passing";
+    throw new EventFlood(
+      `At ${(this.#now / 1000).toFixed(3)} s, more than ${
+        MAX_EVENTS.toLocaleString("en")
+      } timers and messages ${state}. ` +
+        "Check for timers that multiply or have no delay, and for messages that are forwarded forever.",
+    );
+  }
+
   /** Runs events until `work` settles. */
   run<T>(work: Promise<T>): Promise<T> {
     let done = false;
@@ -303,8 +333,10 @@ export class VirtualScheduler implements Scheduler {
             "deadlock: the run is waiting, but no event is scheduled";
           return reject(new Error(text));
         }
+        this.#eventsNow = event.time > this.#now ? 0 : this.#eventsNow + 1;
         this.#now = event.time;
         try {
+          if (this.stopsFloods) this.#checkFlood();
           event.callback();
         } catch (error) {
           return reject(error);

@@ -119,9 +119,14 @@ export interface Option<
   readonly inStages?: NoInfer<T>;
 }
 
-/** Declares a row, and keeps its name and role in its type. */
-export function option<T, Name extends string, R extends OptionRole>(
-  row: Option<T, Name, R>,
-): Option<T, Name, R> {
+/** Declares a row, and keeps its names and its role in its type. */
+export function option<
+  T,
+  Name extends string,
+  R extends OptionRole,
+  Alias extends string = never,
+>(
+  row: Option<T, Name, R> & { readonly flag: { readonly alias?: Alias } },
+): typeof row {
   return row;
 }

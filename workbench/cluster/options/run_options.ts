@@ -76,3 +76,11 @@ export function nodeEnvironment(
 /** Checks whether a run prints its nodes' logs or its messages. */
 export const printsLogs = (run: RunOptions): boolean =>
   run.logStderr || run.logNetSend || run.logNetRecv;
+
+/** Returns a run that prints neither, for repeating one that already has. */
+export const withoutLogs = (run: SimulatedRun): SimulatedRun => ({
+  ...run,
+  logStderr: false,
+  logNetSend: false,
+  logNetRecv: false,
+});

@@ -68,7 +68,8 @@ export interface Simulation
 type SimulatedOutcome =
   & RunRecord
   & Pick<Simulation, "adversary" | "exploration" | "stateNotes">
-  & Pick<Launcher, "review">;
+  & Pick<Launcher, "review">
+  & { readonly scope: WorkbenchScope };
 
 /** Optional settings and callbacks of a simulated run. */
 export interface SimulationSettings extends HostSettings {
@@ -107,6 +108,8 @@ export interface SimulationSettings extends HostSettings {
   readonly onEvent?: (time: number) => void;
   /** A replacement for {@linkcode VirtualScheduler.betweenEvents}. */
   readonly betweenEvents?: (next: () => void) => void;
+  /** Whether a flood of events throws `EventFlood`. @default false */
+  readonly stopsFloods?: boolean;
   /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
   /**
@@ -141,7 +144,9 @@ export async function simulateLoaded(
   const outcome = await runCluster(workload, options, program, settings);
   const { journal, history, mainOperations, faults, skippedFaultNotes } =
     outcome;
-  let result = evaluateRun(options, outcome, storePath);
+  const evaluate = (record: RunRecord): TestResult =>
+    outcome.scope.run(() => evaluateRun(options, record, storePath));
+  let result = evaluate(outcome);
   const scanner = new LogScanner();
   for (const trace of await uncaught?.(result) ?? []) {
     scanner.add(mapPaths(trace));
@@ -150,7 +155,7 @@ export async function simulateLoaded(
   const logged = [...result.logged ?? [], ...rejections]
     .filter((problem) => !isReportedBy(outcome.error, problem));
   if (!outcome.error && checkExceptions(options, rejections).length > 0) {
-    result = evaluateRun(options, { ...outcome, logged }, storePath);
+    result = evaluate({ ...outcome, logged });
   }
   const { stateNotes = [] } = outcome;
   const hostNotes = outcome.review?.(result, history) ?? [];
@@ -188,7 +193,7 @@ async function runCluster(
 ): Promise<SimulatedOutcome> {
   const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
   const { mapPaths = (trace) => trace } = settings;
-  const scheduler = new VirtualScheduler();
+  const scheduler = new VirtualScheduler(settings.stopsFloods);
   scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;
   const invariants = new Invariants(() => scheduler.now());
   const { onLogRecord } = settings;
@@ -230,7 +235,6 @@ async function runCluster(
     scheduler,
     new Random(options.seed),
   );
-  workbenchScope.enter();
   scheduler.afterEach = () => {
     workbenchScope.enter();
     launcher.afterEvent?.();
@@ -238,17 +242,19 @@ async function runCluster(
     for (const recorder of recorders) recorder.check();
     onEvent?.(scheduler.now());
   };
-  const outcome = await scheduler.run(executeRun(workload, options, {
-    scheduler,
-    keepJournal,
-    meter: settings.wantsFigures ? new Meter() : undefined,
-    launcher,
-    adversary,
-    driver,
-    onStaleRead: settings.onStaleRead,
-    journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
-      .filter((sink) => sink !== undefined),
-  }, abandonment?.signal));
+  const outcome = await workbenchScope.run(() =>
+    scheduler.run(executeRun(workload, options, {
+      scheduler,
+      keepJournal,
+      meter: settings.wantsFigures ? new Meter() : undefined,
+      launcher,
+      adversary,
+      driver,
+      onStaleRead: settings.onStaleRead,
+      journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
+        .filter((sink) => sink !== undefined),
+    }, abandonment?.signal))
+  );
   workbenchScope.stopClock();
   onEnd?.();
   // An assertion stops the nodes before they have reached their final state.
@@ -262,6 +268,7 @@ async function runCluster(
     adversary: adversary?.report(),
     exploration: driver?.report(),
     review: launcher.review,
+    scope: workbenchScope,
   };
 }
 

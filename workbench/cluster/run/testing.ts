@@ -2,7 +2,8 @@
  * A simulated cluster for unit-testing a node program. The nodes, Maelstrom's
  * services and the network all run in the test's process. The cluster uses
  * virtual time, which advances only while the test awaits one of the cluster's
- * methods.
+ * methods. This module also works in a browser; `glomers/testing` adds the
+ * virtual globals and the loading of files.
  *
  * @module
  */
@@ -30,6 +31,11 @@ import { reportsAssertion } from "../hosts/output/assertions.ts";
 import { SimulatedNode } from "../hosts/typescript/simulated_node.ts";
 import { Invariants } from "../state/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/common";
+import {
+  NodeScope,
+  outsideScopes,
+} from "../hosts/typescript/globals/node_scope.ts";
+import { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
 
 export type { NetworkOptions } from "../network/network.ts";
 export type { FileSystem, FileSystemOptions } from "../disk/file_systems.ts";
@@ -141,7 +147,7 @@ export class TestCluster {
    */
   isLost?: (src: string, dest: string, body: Body) => boolean;
 
-  readonly #scheduler = new VirtualScheduler();
+  readonly #scheduler = new VirtualScheduler(true);
   readonly #options: {
     -readonly [K in keyof NetworkOptions]: NetworkOptions[K];
   };
@@ -166,7 +172,13 @@ export class TestCluster {
    * Creates a cluster. All nodes start immediately, and receive `init` as soon
    * as time advances.
    */
-  constructor(program: Program, options: TestClusterOptions = {}) {
+  constructor(program: Program, options?: TestClusterOptions);
+  /** @internal Creates a cluster from a function or a compiled file. */
+  constructor(program: Program | LoadedProgram, options?: TestClusterOptions);
+  constructor(
+    program: Program | LoadedProgram,
+    options: TestClusterOptions = {},
+  ) {
     const { nodes = 1, args = [], seed = "test", log, disk, sink, ...network } =
       options;
     this.journal = sink ? new Journal(false, sink) : new Journal(true);
@@ -196,6 +208,7 @@ export class TestCluster {
     };
     const invariants = new Invariants(() => this.now());
     this.#scheduler.afterEach = () => {
+      NodeScope.leave();
       invariants.check();
       for (const violation of invariants.broken) {
         const { at, text } = violation;
@@ -214,7 +227,7 @@ export class TestCluster {
         // A warning, such as that of a dropped reply, does not fail the test.
         warn: (text) => console.warn(text),
         log(text) {
-          log?.(text, id);
+          outsideScopes(() => log?.(text, id));
           if (log === undefined || reportsAssertion(`${text}`)) {
             failed(`${id} logged: ${text}`);
           }
@@ -256,7 +269,7 @@ export class TestCluster {
       return this.#failed.reject(new Error(`${problem}: ${hint}; ${text}`));
     }
     const isLost = this.isLost && !involvesClient({ src, dest }) &&
-      this.isLost(src, dest, parseNumbers(text) as Body);
+      outsideScopes(() => this.isLost?.(src, dest, parseNumbers(text) as Body));
     if (!isLost) this.network.send(src, dest, undefined, text);
   }
 
@@ -489,6 +502,7 @@ export class TestCluster {
    */
   start(id: string): Answer {
     this.#node(id).start();
+    NodeScope.leave();
     const init = { type: "init", node_id: id, node_ids: this.ids };
     this.network.expectInit(id);
     const answer = this.request(id, init);
@@ -602,6 +616,7 @@ export class TestCluster {
    */
   resume(...ids: readonly string[]): void {
     for (const id of ids) this.#node(id).resume();
+    NodeScope.leave();
   }
 
   /**

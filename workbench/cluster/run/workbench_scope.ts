@@ -29,6 +29,10 @@ export class WorkbenchScope {
     this.#scope.enter();
   }
 
+  run<T>(action: () => T): T {
+    return this.#scope.run(action);
+  }
+
   /**
    * Stops the clock at the end of the run. The scope stays current while the
    * history is checked, and the scheduler's pending events would keep every

@@ -10,8 +10,7 @@ import { txnRwRegister } from "./txn_rw_register.ts";
 import { uniqueIds } from "./unique_ids.ts";
 import { type Workload } from "./workload.ts";
 
-/** Maelstrom's workloads, by their names on the command line. */
-export const workloadSpecs: Readonly<Record<string, Workload>> = {
+const builtIn = {
   "broadcast": broadcast,
   "echo": echo,
   "g-counter": gCounter,
@@ -23,3 +22,9 @@ export const workloadSpecs: Readonly<Record<string, Workload>> = {
   "txn-rw-register": txnRwRegister,
   "unique-ids": uniqueIds,
 };
+
+/** The type of each workload, which includes the types of its flags. */
+export type BuiltInWorkloads = typeof builtIn;
+
+/** Maelstrom's workloads, by their names on the command line. */
+export const workloadSpecs: Readonly<Record<string, Workload>> = builtIn;

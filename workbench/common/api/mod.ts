@@ -29,4 +29,11 @@ export { Lines, linesOf } from "../lines.ts";
 export { InternalError } from "../internal_error.ts";
 export { RunError } from "../run_error.ts";
 export { truncate, truncateWithLength } from "../truncate.ts";
-export { capital, counted, fillLines, times, withArticle } from "../words.ts";
+export {
+  capital,
+  counted,
+  countOf,
+  fillLines,
+  times,
+  withArticle,
+} from "../words.ts";

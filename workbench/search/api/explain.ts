@@ -5,6 +5,8 @@
  */
 export { formatExplanation } from "../explanation/explanation_text.ts";
 export {
+  formatReduction,
+  formatSize,
   type FoundFailure,
   isReducible,
   type ReducedFailure,
@@ -14,7 +16,7 @@ export {
   sizeOfFailure,
 } from "../reduce_failure.ts";
 export { describeStop } from "../shrink/stop_reason.ts";
-export { explainAsItIs } from "../explain_as_it_is.ts";
+export { explainAsItIs, isFromSearch } from "../explain_as_it_is.ts";
 export {
   type ExplainedFailure,
   explainFailure,

@@ -4,4 +4,5 @@
  * @module
  */
 export { loadProgramFile } from "../program_file.ts";
-export { SeedWorker, work } from "../seed_worker.ts";
+export { SeedWorker } from "../perform_job.ts";
+export { work } from "../seed_worker.ts";

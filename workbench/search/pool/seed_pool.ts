@@ -24,6 +24,7 @@ import { performWithFallback } from "./tracer_fallback.ts";
 import { SeedProcess } from "./seed_process.ts";
 import { describeTimeLimit } from "./worker_death.ts";
 import { prepareWorker, type WorkerSetup } from "./worker_setup.ts";
+import { withoutLogs } from "@glomers/cluster/options";
 
 /** The real time after which a loop of a stalled run is reported, in ms. */
 const MAX_LOOP_TIME = 2000;
@@ -288,7 +289,7 @@ export class SeedPool implements SeedRunner {
 
 /** Returns a job that repeats a run without its output. */
 const quietly = ({ run, faultPlan, exploration }: SeedJob): SeedJob => ({
-  run: { ...run, logStderr: false, logNetSend: false, logNetRecv: false },
+  run: withoutLogs(run),
   faultPlan,
   exploration,
 });

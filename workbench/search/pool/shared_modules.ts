@@ -15,12 +15,14 @@ export function reportSharedModules(modules: readonly string[]): void {
   const unreported = modules.filter((module) => !reported.has(module));
   if (unreported.length === 0) return;
   for (const module of unreported) reported.add(module);
-  warn(
-    "All simulated nodes and runs share one copy of these modules, so any " +
-      "state in them is shared too. Real processes would not share it.\n" +
-      indent(unreported.join("\n")),
-  );
+  warn(describeSharedModules(unreported));
 }
+
+/** Returns the note about shared modules. */
+export const describeSharedModules = (modules: readonly string[]): string =>
+  "All simulated nodes and runs share one copy of these modules, so any " +
+  "state in them is shared too. Real processes would not share it.\n" +
+  indent(modules.join("\n"));
 
 /** Identifies the inputs that a package may have read when it was loaded. */
 export const invocationOf = ({ run }: SeedJob): string =>

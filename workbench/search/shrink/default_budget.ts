@@ -15,3 +15,9 @@ export const FAILURE_CPU_SECONDS = 30;
 export const defaultShrinkRuns = (
   { isExecutable }: { readonly isExecutable?: boolean },
 ): number => isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS;
+
+/** The default limits. The rest of the time is for analyzing, storing and reporting. */
+export const CPU_LIMITS = {
+  seconds: 0.6 * FAILURE_CPU_SECONDS,
+  graceSeconds: 0.15 * FAILURE_CPU_SECONDS,
+};

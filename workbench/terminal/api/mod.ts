@@ -11,6 +11,7 @@ export {
   inform,
   print,
   printTrusted,
+  setPrinter,
   truncated,
   warn,
 } from "../print.ts";

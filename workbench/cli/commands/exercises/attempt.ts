@@ -26,7 +26,7 @@ import {
 } from "../../project/node_target.ts";
 import { type Project } from "../../project/project.ts";
 import { type SourceWatcher } from "../../project/source_watcher.ts";
-import { shrinkFlags } from "../../shrink_flags.ts";
+import { shrinkFlags } from "@glomers/search/shrink-flags";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
 import { describeRacesWithoutBurst, RaceCheck } from "./race_check.ts";

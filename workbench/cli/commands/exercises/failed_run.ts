@@ -10,7 +10,7 @@ import { indent, inform } from "@glomers/terminal";
 import { notesOf, notesToPrint, type TestResult } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { ReportQueue } from "../../report_queue.ts";
-import { type ShrinkLimits } from "../../shrink_flags.ts";
+import { type ShrinkLimits } from "@glomers/search/shrink-flags";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";
 

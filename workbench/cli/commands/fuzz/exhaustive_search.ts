@@ -7,24 +7,20 @@ import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { ExhaustiveSearch, type SearchSpace } from "@glomers/search/fuzz";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import { replayIntoStore } from "../../store_failure.ts";
-import { untilInterrupted } from "../../terminal/interruption.ts";
 import { type FuzzOptions } from "./options.ts";
 import { abortedFailure, storedFailure } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
 import { type SearchContext } from "./search_context.ts";
 import { SearchProgress } from "./search_progress.ts";
-import {
-  countOf,
-  explainUnknown,
-  formatBounds,
-  formatLevel,
-} from "./summary_text.ts";
+import { explainUnknown, formatBounds, formatLevel } from "./summary_text.ts";
 import {
   addApplied,
   type AppliedChecks,
   describeApplied,
   formatCaveats,
 } from "@glomers/checkers/run";
+import { untilInterrupted } from "@glomers/search";
+import { countOf } from "@glomers/common";
 
 const DEFAULT_NODES = 2;
 /** Two clients per node let a node handle concurrent requests. */

@@ -7,7 +7,6 @@ import {
   type Flags,
   number,
   optional,
-  text,
   toggle,
   UsageError,
 } from "@glomers/flags";
@@ -26,28 +25,18 @@ import {
   workload,
 } from "@glomers/cluster/options";
 import { type Bounds } from "@glomers/cluster/faults";
-import { type Shard } from "@glomers/search/shards";
 import { workloadSpecs } from "@glomers/cluster/workloads";
-import { shrinkFlags, type ShrinkLimits } from "../../shrink_flags.ts";
+import { shrinkFlags, type ShrinkLimits } from "@glomers/search/shrink-flags";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { runFlagGroups } from "../../run_flag_groups.ts";
+import { savedFlags, type SearchSettings } from "@glomers/search/random-search";
 
 /** The options of `fuzz`. */
-export interface FuzzOptions extends ReportOptions, ShrinkLimits {
-  readonly space: SearchSpace;
-  /** The time after which no further run starts, in seconds. */
-  readonly duration: number;
-  readonly maxRuns: number;
-  /** Whether the search continues after a failure. */
-  readonly keepGoing: boolean;
-  readonly saveFailure: boolean;
-  /** The folder of the saved failures, if the user has chosen it. */
-  readonly failuresDir: string | undefined;
-  readonly skipSaved: boolean;
-  readonly shard: Shard | undefined;
+export interface FuzzOptions
+  extends SearchSettings, ReportOptions, ShrinkLimits {
   /** The CPU time that one run may take, in seconds. */
   readonly seedTimeout: number;
   /** The number of worker processes. @default one per core */
@@ -90,22 +79,6 @@ const limitFlags = {
     help: "CPU time limit of one run, in seconds",
     default: 30,
   }),
-};
-
-/** The default folder that has a folder of saved failures for each workload. */
-export const FAILURES_ROOT = "testdata/glomers";
-
-const savedFlags = {
-  "save-failure": toggle(
-    "keep a failure as a test, in a file that later searches try first",
-    "[saved failures](testing.md#keep-a-failure-as-a-test)",
-  ),
-  "failures-dir": text({
-    value: "DIR",
-    help: "folder of the saved failures",
-    defaultText: `\`${FAILURES_ROOT}/WORKLOAD\``,
-  }),
-  "skip-saved": toggle("do not try the saved failures"),
 };
 
 const boundFlags = {

@@ -3,37 +3,24 @@
  *
  * @module
  */
-import { formatCaveats, mayHaveEffect } from "@glomers/checkers/run";
-import {
-  fuzz,
-  isFailure,
-  type SearchSpace,
-  Startups,
-  Statistics,
-} from "@glomers/search/fuzz";
-import { unknownAtLimit } from "@glomers/search/pool";
-import { type SeedJob } from "@glomers/search";
-import { untilInterrupted } from "../../terminal/interruption.ts";
+import { formatCaveats } from "@glomers/checkers/run";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";
 import { type FuzzOptions } from "./options.ts";
 import { type Discovery } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
 import {
+  type Coverage,
+  type FailedRun,
   formatOutcomes,
-  gapOf,
-  retrySaved,
-  type SavedResults,
-} from "./retry_saved.ts";
-import { readSavedFiles } from "./saved_files.ts";
+  readSavedFiles,
+  searchAtRandom,
+} from "@glomers/search/random-search";
 import { type SearchContext } from "./search_context.ts";
 import { SearchProgress } from "./search_progress.ts";
-import {
-  announceFailure,
-  type FailedRun,
-  type Shrink,
-} from "./shrink_failure.ts";
-import { countOf, formatTotals } from "./summary_text.ts";
+import { announceFailure, type Shrink } from "./shrink_failure.ts";
+import { formatTotals } from "./summary_text.ts";
+import { countOf } from "@glomers/common";
 
 /** The failed runs that have the same main anomaly. */
 interface FailureGroup {
@@ -51,17 +38,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   await using pool = context.openPool();
   using progress = new SearchProgress(options);
   progress.inform(describeSearch(options, pool.size));
-  const statistics = new Statistics(options.space.base);
-  const { totals } = statistics;
-  const startups = new Startups();
   const groups = new Map<string, FailureGroup>();
-  const runner = {
-    size: pool.size,
-    // Once a run has been valid, reaching a limit of the simulator shows only
-    // that a later run was too demanding.
-    run: (job: SeedJob) =>
-      totals.validRuns > 0 ? unknownAtLimit(pool.run(job)) : pool.run(job),
-  };
   const addFailure = async (
     failed: FailedRun,
     note?: string,
@@ -77,43 +54,16 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
       groups.set(kind, { first: failed, seconds, shrink, count: 1 });
     }
   };
-  const saved = await retrySaved(
-    context,
-    files,
+  const coverage = await searchAtRandom(options, files, {
     pool,
     progress,
-  );
-  const { outcomes, failures } = saved;
-  for (const failed of failures) {
-    const outcome = outcomes.find(({ file }) => file === failed.savedAs);
-    await addFailure(failed, outcome?.notes[0]);
-  }
-  const isDecided = failures.length > 0 && !options.keepGoing;
-  const results = fuzz(
-    spaceOfShard(options),
-    runner,
-    (number) => !isDecided && progress.allows(number),
-  );
-  for await (const result of untilInterrupted(results, context.signal)) {
-    statistics.add(result);
-    const startupNote = startups.add(result);
-    if (isFailure(result.verdict)) {
-      // The runs that were queued ahead would spend the time for shrinking.
-      if (!options.keepGoing) pool.rejectQueued();
-      await addFailure(result, startupNote);
-      if (!options.keepGoing) break;
-    }
-    progress.show(
-      () =>
-        `${countOf(totals.runs, "run")}, ${
-          countOf(totals.behaviors, "behavior")
-        }`,
-      totals.runs,
-    );
-  }
+    signal: context.signal,
+    onFailure: addFailure,
+  });
+  const { totals, missingFaults, gap } = coverage;
   progress.erase();
   const { seconds } = progress;
-  const summary = summarize(statistics, options.space, seconds, saved);
+  const summary = summarize(coverage, seconds);
   if (groups.size > 0) {
     await reportFailures(
       context,
@@ -123,7 +73,6 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     );
     return 1;
   }
-  const missingFaults = statistics.missingFaults(options.space.base.nemesis);
   const remark = formatCaveats({ ...totals, missingFaults });
   return await reportPass(
     context,
@@ -137,40 +86,15 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     `No failure found in ${countOf(totals.runs, "run")} (${
       seconds.toFixed(1)
     } s)${remark}.`,
-    gapOf(outcomes, totals.runs) ?? statistics.gap,
+    gap,
   );
 }
 
 /** Describes what a search has covered. */
 function summarize(
-  { totals, notes: skipped, isTooShort }: Statistics,
-  { base }: SearchSpace,
+  { totals, notes, savedFailures: outcomes }: Coverage,
   seconds: number,
-  { outcomes, notes: savedNotes }: SavedResults,
 ): Discovery {
-  const notes = [...savedNotes, ...skipped];
-  if (
-    base.disk &&
-    !base.nemesis.some((name) => mayHaveEffect(name, "stops-nodes"))
-  ) {
-    notes.push(
-      "No node was killed, so durability was not tested. Add --nemesis kill.",
-    );
-  }
-  if (
-    base.maxFailed !== undefined && base.recoversWithinSeconds === undefined
-  ) {
-    notes.push(
-      "A node that never recovers prevents further kills under --max-failed. " +
-        "Add --recovers-within to detect such a node.",
-    );
-  }
-  if (isTooShort) {
-    notes.push(
-      "This search was too short, because it was still finding new behavior " +
-        "at its end. Raise --duration or --runs.",
-    );
-  }
   const lines = [
     ...formatTotals(totals),
     ...row("saved tests", formatOutcomes(outcomes)),
@@ -246,13 +170,6 @@ async function reportFailures(
       }.`,
     );
   }
-}
-
-/** Gives each shard its own stream of runs. */
-function spaceOfShard({ space, shard }: FuzzOptions): SearchSpace {
-  if (shard === undefined) return space;
-  const seed = `${space.base.seed}/shard-${shard.index}`;
-  return { ...space, base: { ...space.base, seed } };
 }
 
 function describeSearch(

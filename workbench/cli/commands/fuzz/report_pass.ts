@@ -12,6 +12,7 @@ import { type Verdict } from "@glomers/search";
 import { printResult } from "../../terminal/output.ts";
 import { abortedFailure, type Discovery } from "./report_failure.ts";
 import { type SearchContext } from "./search_context.ts";
+import { formatGap } from "@glomers/search/random-search";
 
 /** The reason why a search has checked too little, with an example run. */
 interface Gap {
@@ -54,7 +55,7 @@ export async function reportPass(
     ...example?.replyNotes ?? [],
     advice,
     withUncaught(
-      `Unknown: ${gap.reason}, so the search has checked too little.`,
+      formatGap(gap.reason),
       fields,
     ) +
     (replay === undefined ? "" : `\nreplay one:  ${replay}`),

@@ -5,6 +5,7 @@
  */
 import { ProgressLine } from "@glomers/terminal/streams";
 import { type FuzzOptions } from "./options.ts";
+import { mayStart } from "@glomers/search/random-search";
 
 export class SearchProgress extends ProgressLine {
   constructor(
@@ -17,8 +18,7 @@ export class SearchProgress extends ProgressLine {
    * Returns whether the run with a given number, from 1, is within the limits.
    */
   readonly allows = (number: number): boolean =>
-    number === 1 ||
-    number <= this.limits.maxRuns && this.seconds < this.limits.duration;
+    mayStart(this.limits, number, this.seconds);
 
   /**
    * Shows a status on a terminal, and otherwise prints it periodically.

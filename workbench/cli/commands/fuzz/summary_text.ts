@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/common";
+import { countOf } from "@glomers/common";
 import { plain } from "@glomers/checkers/findings";
 import {
   type Range,
@@ -14,10 +14,6 @@ import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
 import { row } from "../../terminal/summary.ts";
 import { describeApplied, SCRIPTED_KINDS } from "@glomers/checkers/run";
-
-/** Formats a count with thousands separators and its noun: `1,200 runs`. */
-export const countOf = (count: number, noun: string): string =>
-  counted(count, noun, count.toLocaleString("en"));
 
 function formatRange([min, max]: Range = [0, 0]): string {
   return min === max ? `${min}` : `${min} to ${max}`;

@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  displayPath,
+  type SimulatedRun,
+  withoutLogs,
+} from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
 import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { UnusableProgram } from "@glomers/search/pool";
@@ -36,7 +40,7 @@ export async function prepareDebugging(
 ): Promise<DebugSession> {
   await using pool = openPool();
   const { breakpoint, explanation } = await pool.run({
-    run: { ...run, logStderr: false, logNetSend: false, logNetRecv: false },
+    run: withoutLogs(run),
     findsBreakpoint: id,
   });
   if (breakpoint === undefined) {

@@ -6,9 +6,10 @@
  */
 import { type Explanation } from "@glomers/analysis/explanation";
 import { type FailingRun } from "@glomers/search";
-import { explainAsItIs } from "@glomers/search/explain";
+import { explainAsItIs, isFromSearch } from "@glomers/search/explain";
 import { ignoringLimits } from "@glomers/search/pool";
 import { type PoolOpener } from "../../store_failure.ts";
+import { withoutLogs } from "@glomers/cluster/options";
 
 /** Returns the explanation of a failed run that `fuzz` or shrinking produced. */
 export async function explainReplay(
@@ -17,8 +18,7 @@ export async function explainReplay(
   signal: AbortSignal,
 ): Promise<Explanation | undefined> {
   const { run, verdict } = failure;
-  const isFromSearch = run.timedRandomness || run.keepOps !== undefined;
-  if (!isFromSearch || verdict.valid !== false || verdict.isAborted) {
+  if (!isFromSearch(run) || verdict.valid !== false || verdict.isAborted) {
     return undefined;
   }
   await using pool = openPool({
@@ -26,12 +26,7 @@ export async function explainReplay(
     inspect: undefined,
     storePath: undefined,
   });
-  const quiet = {
-    ...run,
-    logStderr: false,
-    logNetSend: false,
-    logNetRecv: false,
-  };
+  const quiet = withoutLogs(run);
   return await explainAsItIs(
     { run: quiet, verdict },
     ignoringLimits(pool),

@@ -20,7 +20,7 @@ import { Arguments, type Command } from "@glomers/flags/command";
 import { type Shard } from "@glomers/search/shards";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
-import { shrinkFlags, type ShrinkLimits } from "../../shrink_flags.ts";
+import { shrinkFlags, type ShrinkLimits } from "@glomers/search/shrink-flags";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { INSPECT_PORT } from "./debug.ts";
 import { runOfProgram } from "./prepare_program.ts";

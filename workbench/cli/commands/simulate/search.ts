@@ -10,11 +10,15 @@ import { type RunFigures } from "@glomers/cluster";
 import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
 import { inform } from "@glomers/terminal";
 import { describeSeed, isRepeatable } from "@glomers/search/pool";
-import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
+import {
+  type SeedJob,
+  type SeedRunner,
+  untilInterrupted,
+  type Verdict,
+} from "@glomers/search";
 import { originOf, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { spreadsOf } from "@glomers/search/sweep";
 import { type WorkloadAdvice } from "../../missing_workload.ts";
-import { untilInterrupted } from "../../terminal/interruption.ts";
 import { printResult } from "../../terminal/output.ts";
 import { Progress } from "@glomers/terminal/streams";
 import { formatNotes, TIMING_ADVICE } from "../../terminal/run_text.ts";

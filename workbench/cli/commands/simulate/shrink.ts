@@ -19,16 +19,15 @@ import {
   type SeedRunner,
   UNKNOWN_IS_NOT_SHRUNK,
 } from "@glomers/search";
-import { sizeOfFailure } from "@glomers/search/explain";
+import { formatSize, sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
-  formatSize,
   type Investigated,
   secureFailure,
   shrinkFurtherCommand,
   stopText,
 } from "../../investigate.ts";
-import { type ShrinkLimits } from "../../shrink_flags.ts";
+import { type ShrinkLimits } from "@glomers/search/shrink-flags";
 import { type PoolOpener } from "../../store_failure.ts";
 import { inform } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";

@@ -25,7 +25,7 @@ import {
 } from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
 import { ignoredFlagNotes } from "../../idle_flags.ts";
-import { shrinkFlags } from "../../shrink_flags.ts";
+import { shrinkFlags } from "@glomers/search/shrink-flags";
 import { terminalWidth } from "../../investigate.ts";
 import { type SeedRunner, shortHash, type Verdict } from "@glomers/search";
 import { formatExplanation } from "@glomers/search/explain";

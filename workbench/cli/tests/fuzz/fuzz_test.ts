@@ -1,6 +1,6 @@
 /** Runs `fuzz` as a user would, in a temporary folder. */
 import assert from "node:assert/strict";
-import { gapOf } from "../../commands/fuzz/retry_saved.ts";
+import { gapOf } from "@glomers/search/random-search";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { command } from "../../commands/fuzz/fuzz.ts";

@@ -16,6 +16,9 @@ import {
   observeReport,
   summaryOf,
 } from "./verdict.ts";
+import { pathToFileURL } from "node:url";
+import { camel } from "@glomers/flags";
+import { fuzz, simulate, SimulationError } from "@glomers/search/testing";
 
 type Route =
   | "test"
@@ -26,13 +29,15 @@ type Route =
   | "fuzz"
   | "replay"
   | "saved failure"
-  | "stage";
+  | "stage"
+  | "simulate()"
+  | "fuzz()";
 
 type Observations = AsyncGenerator<readonly [Route, Observation]>;
 
 const OUTPUT = "--json --no-report";
 const RUN =
-  `-w echo --node-count 1 --rate 5 --time-limit 3 --latency 0 --seed a ${OUTPUT}`;
+  "--workload echo --node-count 1 --rate 5 --time-limit 3 --latency 0 --seed a";
 const SEARCH = "fuzz --jobs 1 --shrink-runs 0 --runs 8";
 
 /** The routes of one node, in a working directory of its own. */
@@ -52,6 +57,10 @@ export class Routes implements Disposable {
   async *all(): Observations {
     yield* this.#singleRun();
     if (this.host !== "process") yield* this.#search();
+    if (this.host === "TypeScript") {
+      yield ["simulate()", await this.#call(simulate, RUN)];
+      yield ["fuzz()", await this.#call(fuzz, `${RUN} --runs 8 --skip-saved`)];
+    }
     // The first stage has no disk, and a stage uses WebAssembly only on a
     // machine without the tracer.
     const needsDisk = this.behavior.flags?.includes("--disk");
@@ -82,6 +91,25 @@ export class Routes implements Disposable {
     if (output.code !== 1) return;
     yield ["replay", await this.#replay(summaryOf(output).replay!)];
     yield ["saved failure", await this.#savedFailure()];
+  }
+
+  /** Calls a function of `glomers/testing` with the options of a command line. */
+  async #call(
+    search: (program: URL, options: never) => Promise<object>,
+    line: string,
+  ): Promise<Observation> {
+    const flags = `${line} --shrink-runs 0 ${this.behavior.flags ?? ""}`
+      .matchAll(/--(\S+)(?: (\w\S*))?/g)
+      .map(([, name, value]) => [camel(name), value ?? true]);
+    const program = pathToFileURL(join(this.#folder.path, "echo.ts"));
+    try {
+      const result = await search(program, Object.fromEntries(flags) as never);
+      return observe(0, JSON.stringify(result));
+    } catch (error) {
+      if (!(error instanceof SimulationError)) return observe(2, `${error}`);
+      const { valid, findings } = error.failure;
+      return observe(valid === false ? 1 : 2, error.message, findings[0]?.type);
+    }
   }
 
   async #report(): Promise<Observation> {
@@ -118,7 +146,10 @@ export class Routes implements Disposable {
 
   #runNode(command: string): Promise<Output> {
     const { flags = "" } = this.behavior;
-    return this.#run(`${command} ${RUN} ${flags}`, this.subject.words);
+    return this.#run(
+      `${command} ${RUN} ${OUTPUT} ${flags}`,
+      this.subject.words,
+    );
   }
 
   #run(line: string, rest: readonly string[] = []): Promise<Output> {

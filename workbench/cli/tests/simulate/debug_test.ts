@@ -20,6 +20,7 @@ import {
 import { checkFlags } from "../../commands/simulate/choose_host.ts";
 import { prepareDebugging } from "../../commands/simulate/debug.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
 
 const wording = loadWording(import.meta.url);
 
@@ -274,3 +275,45 @@ for (const isBundled of [false, true]) {
     },
   );
 }
+
+Deno.test(
+  "the debugger of `deno test` pauses at breakAt",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      "node.ts": PROGRAM,
+      "node_test.ts": `import { simulate } from "glomers/testing";
+Deno.test("replay", () => simulate(new URL("./node.ts", import.meta.url), {
+  workload: "echo", nodeCount: 1, breakAt: ${idOf(3, "ping_ok")},
+}));`,
+    });
+    const child = spawn(Deno.execPath(), [
+      ..."test --allow-read --no-check --inspect-wait=127.0.0.1:0".split(" "),
+      `--config=${INSTALLATION}deno.json`,
+      join(folder.path, "node_test.ts"),
+    ], { stdio: ["ignore", "ignore", "pipe"] });
+    const closed = once(child, "close");
+    try {
+      const lines = createInterface(child.stderr)[Symbol.asyncIterator]();
+      let url: string | undefined;
+      while (url === undefined) {
+        const { value, done } = await lines.next();
+        assert(!done, "The inspector did not start.");
+        url = /ws:\S+/.exec(value)?.[0];
+      }
+      using inspector = await attach(url);
+      await inspector.call("Debugger.enable");
+      await inspector.call("Runtime.runIfWaitingForDebugger");
+      const { params: { callFrames: [{ callFrameId }] } } = await inspector
+        .find(({ method }) => method === "Debugger.paused");
+      const { result } = await inspector.call("Debugger.evaluateOnCallFrame", {
+        callFrameId,
+        expression: "reply.n",
+      });
+      assert.equal(result.value, 3);
+    } finally {
+      child.kill("SIGKILL");
+      await closed;
+    }
+  },
+);

@@ -28,7 +28,7 @@ import {
   createFaultyClock,
 } from "../../clock/skewed_clock.ts";
 import { type Observer } from "../../state/invariants/invariants.ts";
-import { type VirtualScheduler } from "../../clock/scheduler.ts";
+import { realNow, type VirtualScheduler } from "../../clock/scheduler.ts";
 
 export interface SimulatedOptions extends ClockOptions {
   /** The program. A plain function shares its modules with the other nodes. */
@@ -70,9 +70,6 @@ const MIN_DELAY = 0.001;
 const IMPORT_TIMEOUT = 10_000;
 
 const encoder = new TextEncoder();
-
-// Save the real clock, because a simulation replaces it.
-const realNow = performance.now.bind(performance);
 
 /**
  * Recognizes the library's `UsageError` by name, because the class is not
@@ -138,21 +135,24 @@ export class SimulatedNode implements NodeHost {
   }
 
   start(): void {
-    const { program, onRun } = this.options;
-    onRun?.();
+    this.options.onRun?.();
     const incarnation = ++this.#incarnation;
     const random = this.options.random.fork(`${incarnation}`);
-    const recorder = this.#recorder = this.options.record?.();
+    this.#recorder = this.options.record?.();
     const runtime = this.#runtime(incarnation, random);
     this.#isRunning = true;
     const streams = this.#supervisor.started();
-    if (typeof program === "function") return this.#setUp(runtime, program);
     const process = this.#process(incarnation, streams);
     const scope = this.#scope = new NodeScope(runtime, random, process);
-    scope.enter();
+    scope.run(() => this.#import(runtime, scope));
+  }
+
+  #import(runtime: Runtime, scope: NodeScope): void {
+    const { program } = this.options;
+    if (typeof program === "function") return this.#setUp(runtime, program);
     let instance: ProgramInstance | Promise<ProgramInstance>;
     try {
-      instance = program.instantiate(scope, recorder?.variables);
+      instance = program.instantiate(scope, this.#recorder?.variables);
     } catch (error) {
       return this.#failToImport(error);
     }
@@ -362,10 +362,10 @@ export class SimulatedNode implements NodeHost {
 
   #act(action: () => void): void {
     this.options.onRun?.();
-    this.#scope?.enter();
     const isCopy = this.#node !== undefined && !(this.#node instanceof Node);
     try {
-      action();
+      if (this.#scope) this.#scope.run(action);
+      else action();
     } catch (error) {
       if (!isCopy) throw error;
       // An edited library may throw. A process would log this and continue.

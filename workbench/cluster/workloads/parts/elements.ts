@@ -11,7 +11,7 @@ export const setFlags = {
       "allow a value to be lost if every node that had received it was killed",
       "[killed nodes](findings.md#values-lost-in-a-kill)",
     ),
-    alias: "allow-loss-on-kill",
+    alias: "allow-loss-on-kill" as const,
   },
 };
 

@@ -35,6 +35,7 @@ import { canDraw } from "../variations.ts";
 import { type SavedFailure, type SavedSettings } from "./format.ts";
 import { CHECK_ROWS, SETTING_ROWS, unrecordedIn } from "./options.ts";
 import { kindOfNemesis } from "@glomers/checkers/run";
+import { knownWorkload } from "@glomers/cluster/workloads";
 
 /** The runs of a saved failure that a search may try. */
 export interface RestoredFailure {
@@ -269,7 +270,9 @@ function needsOf(
   if (!canDraw(variations, saved.variedArguments)) {
     needs.push(`a --vary that permits ${saved.variedArguments.join(" ")}`);
   }
-  if (saved.workload !== basename(base.workload)) {
+  // A test that passes a workload as an object saves its name, not its file.
+  const names = [basename(base.workload), knownWorkload(base.workload)?.name];
+  if (!names.includes(saved.workload)) {
     needs.push(`-w ${saved.workload}`);
   }
   if (!hasFixedSettings(space, run)) {

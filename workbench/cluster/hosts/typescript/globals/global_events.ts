@@ -20,6 +20,7 @@ const ERROR_EVENTS: ReadonlySet<unknown> = new Set([
 export function installGlobalEvents(): void {
   for (const name of EVENT_METHODS) {
     const real = globalThis[name];
+    if (real === undefined) continue; // Node.js has no global events.
     replace(globalThis, name, (...args: unknown[]): unknown => {
       const scope = currentScope();
       const type = args[0] instanceof Event ? args[0].type : args[0];

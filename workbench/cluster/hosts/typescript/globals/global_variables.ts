@@ -7,7 +7,7 @@
 
 /** The properties that one node has added to `globalThis`. */
 export class GlobalVariables {
-  readonly #builtIn: ReadonlySet<PropertyKey> = new Set(
+  #builtIn: ReadonlySet<PropertyKey> = new Set(
     Reflect.ownKeys(globalThis),
   );
   #hidden: PropertyDescriptorMap = {};
@@ -24,6 +24,11 @@ export class GlobalVariables {
 
   /** Adds the properties again, before the node runs. */
   restore(): void {
+    // A test may have added variables of its own since the node last ran.
+    const names = Reflect.ownKeys(globalThis);
+    if (!names.every((name) => this.#builtIn.has(name))) {
+      this.#builtIn = new Set(names);
+    }
     Object.defineProperties(globalThis, this.#hidden);
   }
 }

@@ -12,6 +12,8 @@ interface HostFeatures {
   format?: (...values: unknown[]) => string;
   /** Binds a callback to the current stores of `AsyncLocalStorage`. */
   bindContext?: (callback: () => void) => () => void;
+  /** Checks whether the guards apply to the running code. @default always */
+  isGuarded?: () => boolean;
 }
 
 export const hostFeatures: HostFeatures = {};

@@ -25,9 +25,10 @@ const real: Invocation = {
   args: Deno.args,
   argv: process.argv,
   // `process.env` would call the replacement of `Deno.env`.
-  env: Deno.permissions.querySync({ name: "env" }).state === "granted"
-    ? Deno.env.toObject()
-    : {},
+  env:
+    globalThis.Deno?.permissions.querySync({ name: "env" }).state === "granted"
+      ? Deno.env.toObject()
+      : {},
 };
 /** Each incarnation has its own copy, because a program may change it. */
 const copies = new WeakMap<NodeScope, Invocation>();

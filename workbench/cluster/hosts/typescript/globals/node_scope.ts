@@ -9,6 +9,9 @@
  * whenever a program refers to an import or to one of
  * {@linkcode SCOPED_GLOBALS}.
  *
+ * In a test's process, other code runs between those callbacks. There, the scope
+ * follows the asynchronous context instead.
+ *
  * @module
  */
 import { type Runtime } from "@glomers/maelstrom";
@@ -59,8 +62,26 @@ const READ_COST = 0.0002;
 
 let current: NodeScope | undefined;
 
+/** The part of `AsyncLocalStorage` that is needed. Browsers lack that class. */
+interface ScopeStorage {
+  getStore(): NodeScope | undefined;
+  run<T>(scope: NodeScope | undefined, action: () => T): T;
+}
+
+let storage: ScopeStorage | undefined;
+
+/** Limits each scope to the code that {@linkcode NodeScope.run} causes. */
+export function confineScopes(scopes: ScopeStorage): void {
+  storage = scopes;
+}
+
 /** Returns the scope of the running code, or undefined outside a simulation. */
-export const currentScope = (): NodeScope | undefined => current;
+export const currentScope = (): NodeScope | undefined =>
+  storage ? storage.getStore() : current;
+
+/** Calls a test's own code with the real globals, even from inside a node. */
+export const outsideScopes = <T>(action: () => T): T =>
+  storage ? storage.run(undefined, action) : action();
 
 export class NodeScope {
   readonly timers: Timers;
@@ -95,6 +116,12 @@ export class NodeScope {
     NodeScope.leave();
     current = this;
     this.#variables?.restore();
+  }
+
+  /** Enters this scope for an action and its promise callbacks. */
+  run<T>(action: () => T): T {
+    this.enter();
+    return storage ? storage.run(this, action) : action();
   }
 
   /** Makes the globals act on the real machine. */

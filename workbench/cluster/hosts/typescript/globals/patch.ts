@@ -33,11 +33,15 @@ export function holderOf(
  * `prototype.constructor`, so that a program cannot obtain the original class
  * from an instance.
  */
-export function replace(owner: object, name: string, value: unknown): void {
+export function replace(
+  owner: object,
+  name: PropertyKey,
+  value: unknown,
+): void {
   const real: unknown = Reflect.get(owner, name);
   const descriptor = { configurable: true, writable: true, value };
   Object.defineProperty(owner, name, descriptor);
-  if (typeof real !== "function" || real.prototype === undefined) return;
+  if (typeof real !== "function" || !Object.hasOwn(real, "prototype")) return;
   Object.defineProperty(real.prototype, "constructor", descriptor);
 }
 

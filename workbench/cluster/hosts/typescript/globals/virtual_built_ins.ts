@@ -6,6 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { processInvocation } from "./invocation.ts";
+import { replace } from "./patch.ts";
 
 type Callback = (...args: unknown[]) => void;
 
@@ -132,8 +133,9 @@ const TIMER_FUNCTIONS: readonly string[] = ["Timeout", "Interval", "Immediate"]
  */
 export function virtualBuiltIns(): Record<string, Record<string, unknown>> {
   const promisified = Symbol.for("nodejs.util.promisify.custom");
-  Reflect.set(setTimeout, promisified, timerPromises.setTimeout);
-  Reflect.set(setImmediate, promisified, timerPromises.setImmediate);
+  for (const name of ["setTimeout", "setImmediate"] as const) {
+    replace(globalThis[name], promisified, timerPromises[name]);
+  }
   const timers = TIMER_FUNCTIONS.map((name) => [
     name,
     Reflect.get(globalThis, name),

@@ -20,34 +20,53 @@ import {
 
 type Callback = (...args: unknown[]) => void;
 
+/** The functions that this module has put in place. */
+const installed = new WeakSet<object>();
+
 /** Replaces the globals. Call this function only once. */
 export function installVirtualGlobals(): void {
-  installTimers();
-  installClocks();
-  installDate();
-  installTemporal();
-  installRandomness();
+  installTimeAndRandomness();
+  installIndirectClocks();
   installGlobalEvents();
   allowRepeatedExtensions();
 }
 
 /**
+ * Replaces the timers, clocks and random functions. A further call replaces
+ * those that have changed, as they do under a test runner's fake timers.
+ */
+export function installTimeAndRandomness(): void {
+  installTimers();
+  virtualize(performance, "now", (scope) => scope.uptime());
+  installDate();
+  installTemporal();
+  installRandomness();
+}
+
+/**
  * Replaces a function with one that acts on the current scope. The function is
  * added if the engine lacks it, so that the lab offers what Deno offers.
+ *
+ * @param scopeOf returns undefined where the real function applies
  */
-function virtualize<Args extends unknown[]>(
+export function virtualize<Args extends unknown[]>(
   owner: object,
   name: string,
   virtual: (scope: NodeScope, ...args: Args) => unknown,
+  scopeOf: () => NodeScope | undefined = currentScope,
 ): void {
   const holder = holderOf(owner, name) ?? owner;
   const real = Reflect.get(holder, name);
-  replace(holder, name, function (this: unknown, ...args: Args): unknown {
-    const scope = currentScope();
+  if (installed.has(real)) return;
+  function replacement(this: unknown, ...args: Args): unknown {
+    const scope = scopeOf();
     return scope === undefined
       ? Reflect.apply(real, this, args)
       : virtual(scope, ...args);
-  });
+  }
+  // The function keeps its properties, such as the one for `promisify`.
+  installed.add(Object.setPrototypeOf(replacement, real ?? Function.prototype));
+  replace(holder, name, replacement);
 }
 
 /** @throws {TypeError} if the callback is not a function */
@@ -84,14 +103,21 @@ function installTimers(): void {
   });
 }
 
-function installClocks(): void {
-  virtualize(performance, "now", (scope) => scope.uptime());
+/** Replaces the functions that read a clock on a program's behalf. */
+function installIndirectClocks(): void {
   replaceGetter(
     performance,
     "timeOrigin",
     (real) => currentScope()?.timeOrigin ?? real(),
   );
   installConsoleTimers();
+  const virtualFile = new Proxy(File, {
+    construct(real, [parts, name, options], newTarget) {
+      const withDate = { lastModified: Date.now(), ...options };
+      return Reflect.construct(real, [parts, name, withDate], newTarget);
+    },
+  });
+  replace(globalThis, "File", virtualFile);
   // Without an argument, these functions format the current date.
   const { prototype } = Intl.DateTimeFormat;
   const { formatToParts } = prototype;
@@ -125,20 +151,15 @@ function installConsoleTimers(): void {
 
 function installDate(): void {
   virtualize(Date, "now", (scope) => scope.date());
+  if (installed.has(Date)) return;
   const virtualDate = new Proxy(Date, {
     // Without `new`, Date() returns the current date as text.
     apply: (real) => new real(real.now()).toString(),
     construct: (real, args, newTarget) =>
       Reflect.construct(real, args.length > 0 ? args : [real.now()], newTarget),
   });
+  installed.add(virtualDate);
   replace(globalThis, "Date", virtualDate);
-  const virtualFile = new Proxy(File, {
-    construct(real, [parts, name, options], newTarget) {
-      const withDate = { lastModified: Date.now(), ...options };
-      return Reflect.construct(real, [parts, name, withDate], newTarget);
-    },
-  });
-  replace(globalThis, "File", virtualFile);
 }
 
 /** The part of `Temporal` that is needed, which not all engines have. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { replace } from "./patch.ts";
+import { virtualize } from "./virtual_globals.ts";
 
 type Bytes = ConstructorParameters<typeof WebAssembly.Module>[0];
 
@@ -20,16 +20,16 @@ function instantiate(
 }
 
 export function compileWebAssemblyAtOnce(): void {
-  replace(
+  virtualize(
     WebAssembly,
     "compile",
-    (bytes: Bytes) =>
+    (_, bytes: Bytes) =>
       new Promise((resolve) => resolve(new WebAssembly.Module(bytes))),
   );
-  replace(
+  virtualize(
     WebAssembly,
     "instantiate",
-    (...args: Parameters<typeof instantiate>) =>
+    (_, ...args: Parameters<typeof instantiate>) =>
       new Promise((resolve) => resolve(instantiate(...args))),
   );
 }

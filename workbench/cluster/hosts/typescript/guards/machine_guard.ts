@@ -30,10 +30,8 @@ import {
   guardWeb,
   refuse,
   subtleCrypto,
+  SYNCHRONOUS_CRYPTO,
 } from "./web_guard.ts";
-
-export { invokeWith } from "../globals/invocation.ts";
-export { caught, refusals, start, stop } from "./web_guard.ts";
 
 const RANDOMNESS = "crypto.getRandomValues()";
 const LOG = "node.log() or console.error()";
@@ -204,9 +202,7 @@ const sourceOfLibrary = (): string =>
 
 /** Additional functions and classes to guard, grouped by owner. */
 const functions: Functions = [
-  ...subtleCrypto(
-    "a synchronous function of node:crypto, such as createHash()",
-  ),
+  ...subtleCrypto(SYNCHRONOUS_CRYPTO),
   [
     // Deno loads this module without calling the module hooks.
     builtIn("node:worker_threads"),
@@ -255,7 +251,7 @@ function connectStdout(): void {
 
 /**
  * Installs the virtual globals and the guards. The guards take effect after
- * {@linkcode start} is called. Call this function only once.
+ * `start` of `web_guard.ts` is called. Call this function only once.
  */
 export function install(): void {
   installVirtualGlobals();

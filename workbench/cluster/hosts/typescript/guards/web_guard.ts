@@ -17,6 +17,7 @@ import {
 } from "../globals/patch.ts";
 import { type Draft, textDraft } from "@glomers/checkers/findings";
 import { MachineAccess } from "./machine_access.ts";
+import { hostFeatures } from "../globals/host_features.ts";
 
 /** The alternative to a guarded API, or undefined if there is none. */
 export type Alternative = string | undefined;
@@ -24,6 +25,8 @@ export type Alternative = string | undefined;
 export const CLOCK = "performance.now()";
 const TIMER = "setTimeout() or node.sleep()";
 const CALLBACK = "setImmediate(), with structuredClone() to copy a value";
+export const SYNCHRONOUS_CRYPTO =
+  "a synchronous function of node:crypto, such as createHash()";
 export const MESSAGES = "node.send(), node.rpc() or a service client";
 
 /** Functions and classes to guard, grouped by the object that holds them. */
@@ -148,7 +151,7 @@ export const caught = (explanation: readonly string[]): Draft[] =>
  * @throws {MachineAccess} if the guard is active
  */
 export function refuse(name: string, instead: Alternative): void {
-  if (refused === undefined) return;
+  if (refused === undefined || hostFeatures.isGuarded?.() === false) return;
   const text = `${name} is not available in a simulation: ` +
     (instead === undefined ? "it has no replacement" : `use ${instead}`);
   const error = new MachineAccess(text);

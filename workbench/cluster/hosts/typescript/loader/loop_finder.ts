@@ -13,9 +13,7 @@ import {
 import { type Breakpoints } from "./breakpoints.ts";
 import { type PauseSite } from "./pause_site.ts";
 import { ProgramError } from "./program_error.ts";
-
-// Save the real clock, because a simulation replaces it.
-const realNow = performance.now.bind(performance);
+import { realNow } from "../../../clock/scheduler.ts";
 
 export class LoopFinder implements Breakpoints {
   /** The real time of each loop's first iteration since the run advanced. */

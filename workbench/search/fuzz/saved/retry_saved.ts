@@ -3,15 +3,13 @@
  *
  * @module
  */
-import { type SeedRunner } from "@glomers/search";
-import { FailureRetry, restoreFailure, takeTurns } from "@glomers/search/fuzz";
-import { ignoringLimits } from "@glomers/search/pool";
-import { untilInterrupted } from "../../terminal/interruption.ts";
-import { type SavedFile } from "./saved_files.ts";
-import { type SearchContext } from "./search_context.ts";
-import { type SearchProgress } from "./search_progress.ts";
-import { type FailedRun } from "./shrink_failure.ts";
-import { countOf } from "./summary_text.ts";
+import { countOf } from "@glomers/common";
+import { ignoringLimits } from "../../confirm_failure.ts";
+import { untilInterrupted } from "../../seeds.ts";
+import { type SearchHost, type SearchSettings } from "../search_settings.ts";
+import { restoreFailure } from "./restore.ts";
+import { FailureRetry, takeTurns } from "./retry.ts";
+import { type FailedRun, type SavedFile } from "./saved_files.ts";
 
 /** The share of `--duration` after which the random search gets the rest. */
 const DURATION_SHARE = 0.8;
@@ -38,10 +36,9 @@ export interface SavedResults {
 
 /** Replays each file, and searches near it. */
 export async function retrySaved(
-  { options: { space, duration, keepGoing }, signal }: SearchContext,
+  { space, duration, keepGoing }: SearchSettings,
   files: readonly SavedFile[],
-  pool: SeedRunner,
-  progress: SearchProgress,
+  { pool, signal, progress }: SearchHost,
 ): Promise<SavedResults> {
   const tests = files.map(({ file, saved }) => {
     const restored = restoreFailure(saved, space);

@@ -8,7 +8,7 @@ import {
   FAILURE_CPU_SECONDS,
   SHRINK_RUNS,
   TRACED_SHRINK_RUNS,
-} from "@glomers/search/shrink-budget";
+} from "./default_budget.ts";
 
 /** The limits of shrinking that the user has set. */
 export interface ShrinkLimits {

@@ -1,0 +1,18 @@
+/**
+ * Performs a random search with its saved failures, which are files.
+ *
+ * @module
+ */
+export {
+  type Coverage,
+  formatGap,
+  searchAtRandom,
+} from "../fuzz/random_search.ts";
+export { formatOutcomes, gapOf } from "../fuzz/saved/retry_saved.ts";
+export {
+  type FailedRun,
+  keepFailure,
+  readSavedFiles,
+  savedFlags,
+} from "../fuzz/saved/saved_files.ts";
+export { mayStart, type SearchSettings } from "../fuzz/search_settings.ts";

@@ -1,0 +1,127 @@
+/**
+ * A whole random search, for the `fuzz` command and the `fuzz` function. It
+ * tries the saved failures, and then new runs.
+ *
+ * @module
+ */
+import { mayHaveEffect } from "@glomers/checkers/run";
+import { countOf } from "@glomers/common";
+import { unknownAtLimit } from "../confirm_failure.ts";
+import { untilInterrupted } from "../seeds.ts";
+import { type SeedJob } from "../verdict.ts";
+import { fuzz, isFailure } from "./fuzzer.ts";
+import { gapOf, retrySaved, type SavedOutcome } from "./saved/retry_saved.ts";
+import { type SavedFile } from "./saved/saved_files.ts";
+import {
+  mayStart,
+  type SearchHost,
+  type SearchSettings,
+} from "./search_settings.ts";
+import { type SearchSpace } from "./search_space.ts";
+import { Startups } from "./startups.ts";
+import { Statistics, type Totals } from "./statistics.ts";
+
+/** The extent of a search. */
+export interface Coverage extends Pick<Statistics, "gap" | "notes"> {
+  readonly totals: Totals;
+  /** The claimed nemeses that had no effect in any run. */
+  readonly missingFaults: readonly string[];
+  readonly savedFailures: readonly SavedOutcome[];
+}
+
+/** Returns the verdict of a search that has a gap, as a sentence. */
+export const formatGap = (reason: string): string =>
+  `Unknown: ${reason}, so the search has checked too little.`;
+
+/** Searches, and passes each failure to the host. */
+export async function searchAtRandom(
+  options: SearchSettings,
+  files: readonly SavedFile[],
+  host: SearchHost,
+): Promise<Coverage> {
+  const { pool, progress, signal } = host;
+  const statistics = new Statistics(options.space.base);
+  const { totals } = statistics;
+  const startups = new Startups();
+  const runner = {
+    size: pool.size,
+    // Once a run has been valid, reaching a limit of the simulator shows only
+    // that a later run was too demanding.
+    run: (job: SeedJob) =>
+      totals.validRuns > 0 ? unknownAtLimit(pool.run(job)) : pool.run(job),
+  };
+  const saved = await retrySaved(options, files, host);
+  const { outcomes, failures } = saved;
+  for (const failed of failures) {
+    const outcome = outcomes.find(({ file }) => file === failed.savedAs);
+    await host.onFailure(failed, outcome?.notes[0]);
+  }
+  const isDecided = failures.length > 0 && !options.keepGoing;
+  const results = fuzz(
+    spaceOfShard(options),
+    runner,
+    (number) => !isDecided && mayStart(options, number, progress.seconds),
+  );
+  for await (const result of untilInterrupted(results, signal)) {
+    statistics.add(result);
+    const startupNote = startups.add(result);
+    if (isFailure(result.verdict)) {
+      // The runs that were queued ahead would spend the time for shrinking.
+      if (!options.keepGoing) pool.rejectQueued?.();
+      await host.onFailure(result, startupNote);
+      if (!options.keepGoing) break;
+    }
+    progress.show(
+      () =>
+        `${countOf(totals.runs, "run")}, ${
+          countOf(totals.behaviors, "behavior")
+        }`,
+      totals.runs,
+    );
+  }
+  return {
+    totals,
+    gap: gapOf(outcomes, totals.runs) ?? statistics.gap,
+    notes: [...saved.notes, ...notesOn(statistics, options.space)],
+    missingFaults: statistics.missingFaults(options.space.base.nemesis),
+    savedFailures: outcomes,
+  };
+}
+
+/** Returns sentences about the limits of what a search has tested. */
+function notesOn(
+  { notes: skipped, isTooShort }: Statistics,
+  { base }: SearchSpace,
+): string[] {
+  const notes = [...skipped];
+  if (
+    base.disk &&
+    !base.nemesis.some((name) => mayHaveEffect(name, "stops-nodes"))
+  ) {
+    notes.push(
+      "No node was killed, so durability was not tested. Add --nemesis kill.",
+    );
+  }
+  if (
+    base.maxFailed !== undefined && base.recoversWithinSeconds === undefined
+  ) {
+    notes.push(
+      "A node that never recovers prevents further kills under --max-failed. " +
+        "Add --recovers-within to detect such a node.",
+    );
+  }
+  if (isTooShort) {
+    notes.push(
+      "This search was too short, because it was still finding new behavior " +
+        "at its end. Raise --duration or --runs.",
+    );
+  }
+  return notes;
+}
+
+/** Gives each shard its own stream of runs. */
+function spaceOfShard({ space, shard }: SearchSettings): SearchSpace {
+  if (shard === undefined) return space;
+  const seed = `${space.base.seed}/shard-${shard.index}`;
+  return { ...space, base: { ...space.base, seed } };
+}

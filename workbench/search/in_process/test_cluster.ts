@@ -1,0 +1,67 @@
+/**
+ * Adds virtual globals and program files to the cluster for unit tests.
+ *
+ * @module
+ */
+import type { LoadedProgram } from "@glomers/cluster/loader";
+import type { Program } from "@glomers/maelstrom";
+import { installTestGlobals } from "@glomers/cluster/test-globals";
+import {
+  TestCluster as PortableCluster,
+  type TestClusterOptions,
+} from "@glomers/cluster/testing";
+
+/**
+ * A cluster under virtual time that a test controls. Inside its nodes, the
+ * standard timers, clocks and random functions are virtual too.
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { TestCluster } from "glomers/testing";
+ *
+ * let ticks = 0;
+ * const cluster = new TestCluster(() => void setInterval(() => ticks++, 1000));
+ * await cluster.pass(60_500);
+ * assert.equal(ticks, 60);
+ * ```
+ */
+export class TestCluster extends PortableCluster {
+  /**
+   * Creates a cluster from a function. The nodes share the top-level variables
+   * of its module, unlike those of {@linkcode TestCluster.load}.
+   */
+  constructor(program: Program, options?: TestClusterOptions);
+  /** @internal Creates a cluster from a compiled file. */
+  constructor(program: LoadedProgram, options?: TestClusterOptions);
+  constructor(program: Program | LoadedProgram, options?: TestClusterOptions) {
+    if (program instanceof URL || typeof program === "string") {
+      throw new TypeError(
+        "To run a file, use `await TestCluster.load(url, options)`",
+      );
+    }
+    installTestGlobals();
+    super(program, options);
+  }
+
+  /**
+   * Creates a cluster from a file, which requires read access. Each node and
+   * each restart gets its own copy of the program's modules.
+   *
+   * @example
+   * ```ts
+   * import { TestCluster } from "glomers/testing";
+   *
+   * const program = new URL("./watch.ts", import.meta.url);
+   * const cluster = await TestCluster.load(program, { nodes: 3 });
+   * await cluster.ready();
+   * ```
+   */
+  static async load(
+    file: URL,
+    options?: TestClusterOptions,
+  ): Promise<TestCluster> {
+    const { loadFile, pathOfProgram } = await import("./load_file.ts");
+    return new this(await loadFile(pathOfProgram(file)), options);
+  }
+}

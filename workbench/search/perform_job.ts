@@ -1,0 +1,361 @@
+/**
+ * Loads a program and performs its jobs, in a worker process or in a test's own
+ * process.
+ *
+ * @module
+ */
+import { reported } from "@glomers/checkers/findings";
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { messageOf, traceOf } from "@glomers/maelstrom/basics";
+import { journalLine, Random } from "@glomers/cluster";
+import { RunError } from "@glomers/common";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import {
+  NodeStuck,
+  UncontrolledError,
+  UnsupportedError,
+} from "@glomers/cluster/errors";
+import {
+  canSuspend,
+  EventFlood,
+  eventLoopTurn,
+  ExitSignal,
+  keepReport,
+  NodeScope,
+  patchModule,
+  type SimulatedProgram,
+  type Simulation,
+  type SimulationSettings,
+} from "@glomers/cluster/simulation";
+import {
+  type Breakpoints,
+  type LoadedProgram,
+  LoopFinder,
+} from "@glomers/cluster/loader";
+import {
+  ForkServers,
+  loadCustomModules,
+  openTracer,
+  PythonHost,
+  simulate,
+} from "@glomers/cluster/run";
+import { isModulePath } from "@glomers/cluster/options";
+import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { LimitMissed } from "./limit_watcher.ts";
+import { type SeedPoolOptions } from "./pool/options.ts";
+import { MessageStorm } from "./storm_detector.ts";
+import { StuckNodeWatcher } from "./stuck_node.ts";
+import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
+import { DenialDetector } from "./permission_errors.ts";
+import { type ProgramImports } from "./pool/dependencies.ts";
+import { loadProgramFile } from "./program_file.ts";
+import { runJob } from "./run_job.ts";
+import { replay } from "@glomers/store/run";
+import * as guard from "@glomers/cluster/web-guard";
+import { invokeWith } from "@glomers/cluster/invocation";
+import { LiveDocument } from "@glomers/store/document";
+import {
+  abortedVerdict,
+  type SeedJob,
+  stormVerdict,
+  type Unusable,
+  type Verdict,
+} from "./verdict.ts";
+import { print } from "@glomers/terminal";
+
+const nextTurn = (): Promise<void> => new Promise(eventLoopTurn);
+
+/**
+ * The scope in which shared modules are evaluated, before any node exists.
+ */
+const importScope = (): NodeScope =>
+  new NodeScope({
+    now: () => 0,
+    setTimer() {
+      throw new RunError(
+        "a module that all nodes share cannot set a timer while it is imported",
+      );
+    },
+    log: (text) => print("stderr", text),
+  }, new Random("import"));
+
+/** A job as the pool sends it, with the redirected imports of its program. */
+export interface WorkerJob
+  extends
+    SeedJob,
+    Pick<SeedPoolOptions, "limitsOnlyStandstill" | "stepSeconds"> {
+  readonly imports?: ProgramImports;
+  /** The command that starts Python, for a run on the Python host. */
+  readonly interpreter?: readonly string[];
+}
+
+/** The differences of a worker that runs in a test's process. */
+interface TestHost {
+  /** The program of every job. */
+  readonly program: SimulatedProgram;
+  load(breakpoints: Breakpoints): Promise<LoadedProgram>;
+  /** Receives the whole result of each run. */
+  onSimulation(simulation: Simulation): void;
+}
+
+const REJECTION_TURNS = 3;
+/** The number of characters of the journal that are hashed at once, for speed. */
+const HASHED_CHUNK = 1 << 16;
+
+/** Runs one job at a time, and caches the programs that it compiles. */
+export class SeedWorker {
+  readonly denials: DenialDetector = new DenialDetector();
+  /** The stack traces of the first unhandled rejections in the current run. */
+  #rejections: string[] = [];
+  readonly #programs = new Map<string, LoadedProgram>();
+  readonly #forkServers = new ForkServers(INSTALLATION);
+  #lastModule: { path: string; module: WebAssembly.Module } | undefined;
+
+  constructor(private readonly test?: TestHost) {}
+
+  /** Records an unhandled rejection, and returns its text unless it is an exit. */
+  addRejection(reason: unknown): string | undefined {
+    if (reason instanceof ExitSignal) return undefined;
+    const text = `unhandled rejection: ${traceOf(reason)}`;
+    this.denials.scan(text);
+    keepReport(this.#rejections, text);
+    return text;
+  }
+
+  /** Runs a seed while the host's nondeterministic APIs are blocked. */
+  async perform(
+    job: WorkerJob,
+    report: (reach: SeedProgress) => void = () => {},
+    watcher?: StuckNodeWatcher,
+  ): Promise<Verdict | Unusable> {
+    guard.start();
+    // The hosts of processes read the real environment.
+    invokeWith(job.run.isExecutable ? undefined : job.run);
+    try {
+      const isBuiltIn = !isModulePath(job.run.workload);
+      // A few events of a slow node can take as long as the limit.
+      const eventsPerCheck = job.limitsOnlyStandstill ? 1 : undefined;
+      const reporter = new SeedProgressReporter(
+        report,
+        watcher,
+        isBuiltIn,
+        eventsPerCheck,
+      );
+      // A confirming replay must not have the memory addresses of the first run.
+      if (job.want === "hash") this.#forkServers.close();
+      using python = job.run.host === "python"
+        ? new PythonHost(
+          job.run,
+          job.interpreter,
+          this.#forkServers,
+          job.stepSeconds,
+        )
+        : undefined;
+      const answer = await importScope().run(() =>
+        this.#performGuarded(job, reporter, python)
+      );
+      if (python?.uncontrolled) throw python.uncontrolled;
+      return answer;
+    } catch (error) {
+      if (!(error instanceof UncontrolledError)) throw error;
+      return { unusable: error.message, needsTracer: true };
+    } finally {
+      watcher?.leave();
+      NodeScope.leave();
+      guard.stop();
+    }
+  }
+
+  async #load(
+    { run: { program: path }, imports }: WorkerJob,
+    loops?: LoopFinder,
+  ): Promise<SimulatedProgram> {
+    if (path.endsWith(".wasm")) return this.#compileModule(path);
+    if (loops) return await loadProgramFile(path, loops, imports);
+    const program = this.#programs.get(path) ??
+      await loadProgramFile(path, undefined, imports);
+    this.#programs.set(path, program);
+    return program;
+  }
+
+  #compileModule(path: string): WebAssembly.Module {
+    if (this.#lastModule?.path === path) return this.#lastModule.module;
+    try {
+      if (!canSuspend) {
+        throw new Error("this engine cannot suspend WebAssembly");
+      }
+      const bytes = patchModule(readFileSync(path));
+      this.#lastModule = { path, module: new WebAssembly.Module(bytes) };
+      return this.#lastModule.module;
+    } catch (error) {
+      throw new RunError(`Cannot run ${path}: ${messageOf(error)}`);
+    }
+  }
+
+  async #performGuarded(
+    job: WorkerJob,
+    reporter: SeedProgressReporter,
+    python: PythonHost | undefined,
+  ): Promise<Verdict | Unusable> {
+    const { run: options, want, storePath, findsBreakpoint, breakpoint } = job;
+    const { denials } = this;
+    denials.reset(options.program);
+    this.#rejections = [];
+    // Node.js 20 has no `DisposableStack`.
+    let tracer: Disposable | undefined;
+    using _resources = { [Symbol.dispose]: () => tracer?.[Symbol.dispose]() };
+    const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
+    const loadWith = (breakpoints: Breakpoints): Promise<LoadedProgram> =>
+      this.test?.load(breakpoints) ??
+        loadProgramFile(options.program, breakpoints, job.imports);
+    let program: SimulatedProgram;
+    let aroundReceive: SimulationSettings["aroundReceive"];
+    try {
+      await loadCustomModules(options);
+      if (findsBreakpoint !== undefined) {
+        return {
+          ...abortedVerdict("it reached the breakpoint"),
+          breakpoint: await findBreakpoint(options, findsBreakpoint, loadWith),
+        };
+      }
+      if (breakpoint !== undefined) {
+        ({ program, aroundReceive } = await armBreakpoint(
+          breakpoint,
+          loadWith,
+        ));
+      } else if (options.isExecutable) {
+        program = python ??
+          (tracer = await openTracer(options, storePath, job.stepSeconds));
+      } else program = this.test?.program ?? await this.#load(job, loops);
+    } catch (error) {
+      const text = messageOf(error);
+      if (error instanceof UnsupportedError) {
+        return { unusable: text, isUnsupported: true };
+      }
+      denials.scan(text);
+      return denials.found ?? { unusable: text };
+    }
+    // Every traced run is hashed, so that a replay can confirm its failure.
+    const isHashed = want === "hash" || options.isExecutable === true;
+    const sha = isHashed ? createHash("sha256") : undefined;
+    let unhashed = "";
+    // If the run is stored, `replay` diagnoses its findings with its own
+    // document.
+    const document = want === "hash" && storePath === undefined
+      ? new LiveDocument()
+      : undefined;
+    let outcome: Awaited<ReturnType<typeof runJob>>;
+    try {
+      outcome = await runJob(job, {
+        simulate: (settings) =>
+          storePath === undefined
+            ? simulate(options, program, settings)
+            : replay(
+              options,
+              program,
+              storePath,
+              denials.scan,
+              settings.onMessage,
+              settings,
+              job.variables,
+            ),
+        wantsFigures: document !== undefined,
+        stopsFloods: this.test !== undefined,
+        loops,
+        aroundReceive,
+        onMessage(event) {
+          reporter.onMessage(event);
+          if (sha) unhashed += journalLine(event);
+          if (unhashed.length > HASHED_CHUNK) {
+            sha?.update(unhashed);
+            unhashed = "";
+          }
+          document?.onMessage(event);
+        },
+        onEvent: (time) => reporter.onEvent(time),
+        onEnd: reporter.onEnd,
+        onModuleRun: reporter.onModuleRun,
+        // A loop may be in a package, or consist of promises.
+        onNodeRun: loops && reporter.onModuleRun,
+        log: (_node, text) => denials.scan(text),
+        uncaught: async () => {
+          // The engine reports rejections in a later turn of the event loop.
+          for (let turn = 0; turn < REJECTION_TURNS; turn++) await nextTurn();
+          return this.#rejections;
+        },
+      });
+    } catch (error) {
+      if (loops?.found) {
+        const { message, position } = loops.found;
+        return { ...abortedVerdict(message), loop: { message, position } };
+      }
+      if (error instanceof EventFlood) return abortedVerdict(error.message);
+      if (error instanceof MessageStorm) return stormVerdict(error);
+      if (error instanceof LimitMissed) {
+        return { ...abortedVerdict(error.message), miss: error.miss };
+      }
+      if (error instanceof RunError) {
+        denials.scan(error.message);
+        if (denials.found && !options.isExecutable) return denials.found;
+        const isUnsupported = error instanceof UnsupportedError;
+        return {
+          unusable: error.message,
+          isUnsupported,
+          ...error instanceof NodeStuck && { isStuck: true },
+        };
+      }
+      throw error;
+    }
+    const { simulation: run, verdict } = outcome;
+    this.test?.onSimulation(run);
+    const {
+      journal: _journal,
+      history,
+      neverOk: _,
+      citedOperations: _cited,
+      ...result
+    } = run;
+    const hasFailed = result.valid !== true;
+    // A traced node has its own permissions, so its denials are its own bugs.
+    const mayBeDenied = hasFailed && !options.isExecutable;
+    if (mayBeDenied || guard.refusals().length > 0) {
+      result.explanation.forEach(denials.scan);
+      // The simulation did not wait for real I/O, so a permission error may
+      // still be pending.
+      for (let turn = 0; turn < 20 && !denials.found; turn++) await nextTurn();
+      if (denials.found) return denials.found;
+    }
+    if (!hasFailed && "shared" in program && program.uncompiled?.length) {
+      return {
+        unusable:
+          "The run has no verdict, because all nodes shared a file of " +
+          `the program, which can hide a bug.\n${
+            program.uncompiled.join("\n")
+          }`,
+        isUnsupported: true,
+      };
+    }
+    const diagnosed = hasFailed && document !== undefined
+      ? { ...result, ...document.diagnoseResult(options, result, history) }
+      : result;
+    const { findings, explanation } = !hasFailed ? result : reported([
+      ...diagnosed.findings,
+      ...guard.caught(result.explanation),
+    ]);
+    return {
+      ...verdict,
+      findings,
+      explanation,
+      ...hasFailed &&
+        { notes: diagnosed.notes, minorNotes: diagnosed.minorNotes },
+      result: storePath !== undefined ? result : undefined,
+      hash: sha?.update(unhashed).digest("hex"),
+      ..."shared" in program && program.shared.length > 0 &&
+        { sharedModules: program.shared },
+      // The output of a stored or failed run already includes these notes.
+      ...!hasFailed && storePath === undefined &&
+        { stateNotes: run.stateNotes },
+    };
+  }
+}

@@ -1,0 +1,96 @@
+/** Tests the globals inside and outside the nodes of a `TestCluster`. */
+import assert from "node:assert/strict";
+import { promisify } from "node:util";
+import { type Program } from "@glomers/maelstrom";
+import { TestCluster } from "../../api/testing.ts";
+import { LOCAL_SET, programFile } from "./programs.ts";
+
+const STRICT = { sanitizeOps: true, sanitizeResources: true };
+const HOUR = 3_600_000;
+
+Deno.test(
+  "TestCluster: a timer belongs to its node, also after an await and beside another cluster",
+  STRICT,
+  async () => {
+    async function ticksAfterKilling(victim: string): Promise<string[]> {
+      const ticks: string[] = [];
+      const cluster = new TestCluster((node) => {
+        Promise.resolve().then(() =>
+          setInterval(() => ticks.push(node.id), HOUR)
+        );
+      }, { nodes: 2 });
+      await cluster.pass(1.5 * HOUR);
+      cluster.kill(victim);
+      await cluster.pass(HOUR);
+      return ticks;
+    }
+    assert.deepEqual(await Promise.all(["n0", "n1"].map(ticksAfterKilling)), [[
+      "n0",
+      "n1",
+      "n1",
+    ], ["n0", "n1", "n0"]]);
+  },
+);
+
+Deno.test("TestCluster: clocks and randomness follow the seed", async () => {
+  async function readings(seed: string): Promise<unknown[]> {
+    const values: unknown[] = [];
+    const read = () =>
+      values.push(new Date(), Math.random(), crypto.randomUUID());
+    await new TestCluster(() => void setTimeout(read, 10), { seed }).pass(20);
+    return values;
+  }
+  assert.deepEqual(await readings("a"), await readings("a"));
+  assert.notDeepEqual(await readings("a"), await readings("b"));
+});
+
+Deno.test(
+  "TestCluster: the test keeps real time, even when a node wakes or calls it",
+  STRICT,
+  async () => {
+    const dates = [Date.now()];
+    const woken = Promise.withResolvers<void>();
+    const cluster = new TestCluster((node) => {
+      node.after(HOUR, () => (node.log("awake"), woken.resolve()));
+    }, { log: () => dates.push(Date.now()) });
+    const passing = cluster.pass(2 * HOUR);
+    await woken.promise;
+    dates.push(Date.now());
+    await passing;
+    await promisify(setTimeout)(1);
+    assert.equal(dates.length, 3);
+    assert.ok(Math.max(...dates) - Math.min(...dates) < HOUR / 2, `${dates}`);
+  },
+);
+
+Deno.test("TestCluster: a runner's fake applies only outside the nodes", () => {
+  const { random } = Math;
+  Math.random = () => 2;
+  try {
+    let inside = NaN;
+    new TestCluster(() => void (inside = Math.random()));
+    assert.deepEqual([inside < 1, Math.random()], [true, 2]);
+  } finally {
+    Math.random = random;
+  }
+});
+
+Deno.test("TestCluster: a file gives each node and each restart its own variables", async () => {
+  using file = programFile(LOCAL_SET);
+  const cluster = await TestCluster.load(file.url, { nodes: 2 });
+  const read = async (id: string) =>
+    (await cluster.request(id, { type: "read" }).first())?.value;
+  await cluster.request("n0", { type: "add", element: 7 }).first();
+  assert.deepEqual([await read("n0"), await read("n1")], [[7], []]);
+  cluster.kill("n0");
+  await cluster.start("n0").first();
+  assert.deepEqual(await read("n0"), []);
+});
+
+Deno.test("TestCluster: a timer that never lets time pass fails the test", async () => {
+  const spin: Program = (node) => void node.after(0, () => spin(node));
+  await assert.rejects(
+    new TestCluster(spin).pass(1),
+    /without any time passing/,
+  );
+});
