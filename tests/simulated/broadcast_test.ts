@@ -3,8 +3,8 @@ import fc from "@glomers/test-support/fast-check";
 import broadcast from "../../broadcast.ts";
 import { canonicalJson } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
-import { simulate } from "@glomers/cluster/run";
-import { type Answer, TestCluster } from "@glomers/cluster/testing";
+import { simulate as simulateWithJournal } from "@glomers/cluster/run";
+import { type Answer, simulate, TestCluster } from "glomers/testing";
 import {
   needs,
   sized,
@@ -13,30 +13,25 @@ import {
   triedSeeds,
 } from "@glomers/test-support";
 
-/** Runs the workload on 25 nodes under virtual time. */
-function workload(seed: string, ...flags: string[]) {
-  const options = parseRun([
-    "-w",
-    "broadcast",
-    "--program",
-    "-",
-    "--node-count",
-    "25",
-    "--time-limit",
-    "10",
-    "--rate",
-    "100",
-    "--latency",
-    "100",
-    "--seed",
-    seed,
-    ...flags,
-  ]);
-  return simulate(options, broadcast, { keepJournal: true });
+const LARGE = {
+  workload: "broadcast",
+  nodeCount: 25,
+  timeLimit: 10,
+  rate: 100,
+  latency: 100,
+} as const;
+
+/** Performs such a run and keeps its journal, which `simulate` does not return. */
+function recorded(flags: string) {
+  const line =
+    `-w broadcast --program - --node-count 25 --rate 100 --latency 100 ${flags}`;
+  return simulateWithJournal(parseRun(line.split(" ")), broadcast, {
+    keepJournal: true,
+  });
 }
 
 /** Lowers the load of the quick tests that count no messages. */
-const LIGHTER = sized({ quick: ["--rate", "15"], full: [] });
+const LIGHTER = sized({ quick: { rate: 15 }, full: {} });
 
 class Cluster extends TestCluster {
   broadcast(id: string, message: unknown): Answer {
@@ -240,7 +235,9 @@ script(
 const patient = ["--max-wait", "3000"];
 
 Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", async () => {
-  const { valid, net, journal } = await workload("economy");
+  const { valid, net, journal } = await recorded(
+    "--time-limit 10 --seed economy",
+  );
   assert.equal(valid, true);
   assert(Number(net.servers.msgsPerOp) < 2.9, `${net.servers.msgsPerOp}`);
   const digests = journal.events.filter(({ type, packet }) =>
@@ -251,13 +248,9 @@ Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", as
 
 Deno.test("broadcast: a deep tree has one active root and few duplicate values", async () => {
   // A fan-out of 3 makes this tree as deep as one with 1,600 nodes.
-  const { journal } = await workload(
-    "deep",
-    "--time-limit",
-    sized({ quick: "4", full: "10" }),
-    "--",
-    "--fan-out",
-    "3",
+  const seconds = sized({ quick: 4, full: 10 });
+  const { journal } = await recorded(
+    `--time-limit ${seconds} --seed deep -- --fan-out 3`,
   );
   const sent = journal.events.filter(({ type }) => type === "send")
     .map(({ packet }) => packet.body);
@@ -273,31 +266,24 @@ Deno.test("broadcast: a deep tree has one active root and few duplicate values",
 });
 
 Deno.test("broadcast: the lowest latency is one hop", async () => {
-  const { valid, workload: check } = await workload(
-    "direct",
+  const { figures } = await simulate(broadcast, {
+    ...LARGE,
     ...LIGHTER,
-    "--delivery",
-    "independent",
-    "--",
-    "--max-wait",
-    "0",
-  );
-  assert.equal(valid, true);
-  const latencies = check.stableLatencies;
-  assert(typeof latencies === "object" && latencies !== null);
-  assert(Math.max(...Object.values(latencies)) <= 101);
+    seed: "direct",
+    delivery: "independent",
+    args: ["--max-wait", "0"],
+  });
+  assert(figures.stable!.max <= 101);
 });
 
 Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
   const messages = async (maxWait: number) => {
-    const { net } = await workload(
-      "dial",
-      "--time-limit",
-      sized({ quick: "2", full: "3" }),
-      "--",
-      "--max-wait",
-      `${maxWait}`,
-    );
+    const { net } = await simulate(broadcast, {
+      ...LARGE,
+      seed: "dial",
+      timeLimit: sized({ quick: 2, full: 3 }),
+      args: ["--max-wait", `${maxWait}`],
+    });
     return net.servers.msgCount;
   };
   const [none, step, hold] = [0, 115, 700].map(messages);
@@ -310,153 +296,103 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
 });
 
 const faults = {
-  "partitions": ["--nemesis", "partition", "--nemesis-interval", "3"],
-  "loss, duplication and reordering": [
-    "--p-loss",
-    "0.1",
-    "--p-duplicate",
-    "0.1",
-    "--latency-dist",
-    "exponential",
-  ],
-  "pauses": ["--nemesis", "pause", "--nemesis-interval", "3"],
-  "all of these": [
-    "--nemesis",
-    "partition,pause",
-    "--nemesis-interval",
-    "3",
-    "--p-loss",
-    "0.1",
-    "--p-duplicate",
-    "0.1",
-    "--latency-dist",
-    "exponential",
-  ],
+  "partitions": { nemesis: ["partition"], nemesisInterval: 3 },
+  "loss, duplication and reordering": {
+    pLoss: 0.1,
+    pDuplicate: 0.1,
+    latencyDist: "exponential",
+  },
+  "pauses": { nemesis: ["pause"], nemesisInterval: 3 },
+  "all of these": {
+    nemesis: ["partition", "pause"],
+    nemesisInterval: 3,
+    pLoss: 0.1,
+    pDuplicate: 0.1,
+    latencyDist: "exponential",
+  },
 };
 
 Deno.test("broadcast: --durable loses no value when nodes are killed", async () => {
   for (const seed of triedSeeds(["a", "b", "c"])) {
-    const { valid, explanation } = await workload(
+    await simulate(broadcast, {
+      ...LARGE,
       seed,
-      "--node-count",
-      "5",
-      "--time-limit",
-      "20",
-      "--rate",
-      "50",
-      "--nemesis",
-      "kill,partition,pause",
-      "--nemesis-interval",
-      "3",
-      "--p-loss",
-      "0.05",
-      "--p-duplicate",
-      "0.05",
-      "--latency",
-      "50",
-      "--latency-dist",
-      "exponential",
-      "--",
-      "--durable",
-    );
-    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+      nodeCount: 5,
+      timeLimit: 20,
+      rate: 50,
+      nemesis: ["kill", "partition", "pause"],
+      nemesisInterval: 3,
+      pLoss: 0.05,
+      pDuplicate: 0.05,
+      latency: 50,
+      latencyDist: "exponential",
+      args: ["--durable"],
+    });
   }
 });
 
 Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", async () => {
   for (const seed of triedSeeds(["a", "b", "c"])) {
-    const { valid, explanation } = await workload(
+    await simulate(broadcast, {
+      ...LARGE,
       seed,
-      "--node-count",
-      "3",
-      "--time-limit",
-      "40",
-      "--rate",
-      "50",
-      "--nemesis",
-      "kill",
-      "--nemesis-interval",
-      "5",
-      "--p-loss",
-      "0.1",
-      "--latency",
-      "20",
-      "--",
-      "--durable",
-    );
-    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+      nodeCount: 3,
+      timeLimit: 40,
+      rate: 50,
+      nemesis: ["kill"],
+      nemesisInterval: 5,
+      pLoss: 0.1,
+      latency: 20,
+      args: ["--durable"],
+    });
   }
 });
 
 Deno.test("broadcast: with --durable, a lost reply delays recovery by only a second", async () => {
   for (const seed of triedSeeds(["d/1", "d/2", "d/3"])) {
-    const { valid, explanation } = await workload(
+    await simulate(broadcast, {
+      ...LARGE,
       seed,
-      "--node-count",
-      "5",
-      "--time-limit",
-      "20",
-      "--rate",
-      "30",
-      "--nemesis",
-      "kill",
-      "--nemesis-interval",
-      "4",
-      "--p-loss",
-      "0.05",
-      "--latency",
-      "500",
-      "--latency-dist",
-      "exponential",
-      "--",
-      "--durable",
-    );
-    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+      nodeCount: 5,
+      timeLimit: 20,
+      rate: 30,
+      nemesis: ["kill"],
+      nemesisInterval: 4,
+      pLoss: 0.05,
+      latency: 500,
+      latencyDist: "exponential",
+      args: ["--durable"],
+    });
   }
 });
 
 Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", async () => {
   for (const seed of triedSeeds(["a", "b", "c", "d", "e", "f"])) {
-    const { valid, explanation } = await workload(
+    await simulate(broadcast, {
+      ...LARGE,
       seed,
-      "--node-count",
-      "9",
-      "--time-limit",
-      "20",
-      "--rate",
-      "30",
-      "--nemesis",
-      "partition,pause,kill",
-      "--nemesis-interval",
-      "4",
-      "--p-loss",
-      "0.05",
-      "--p-duplicate",
-      "0.05",
-      "--latency",
-      "20",
-      "--latency-dist",
-      "exponential",
-      "--forgive-victims",
-      "--",
-      ...patient,
-    );
-    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+      nodeCount: 9,
+      timeLimit: 20,
+      rate: 30,
+      nemesis: ["partition", "pause", "kill"],
+      nemesisInterval: 4,
+      pLoss: 0.05,
+      pDuplicate: 0.05,
+      latency: 20,
+      latencyDist: "exponential",
+      forgiveVictims: true,
+      args: patient,
+    });
   }
 });
 
-for (const [name, flags] of Object.entries(faults)) {
+for (const [name, options] of Object.entries(faults)) {
   Deno.test(
     `broadcast: nothing is lost under ${name}`,
     needs(name !== "all of these" && "slow"),
     async () => {
       for (const seed of triedSeeds(["a", "b", "c"])) {
-        const { valid, explanation } = await workload(
-          seed,
-          ...LIGHTER,
-          ...flags,
-        );
-        assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+        await simulate(broadcast, { ...LARGE, ...LIGHTER, ...options, seed });
       }
     },
   );

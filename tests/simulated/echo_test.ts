@@ -1,20 +1,23 @@
 import assert from "node:assert/strict";
 import echo from "../../echo.ts";
-import { parseRun } from "@glomers/cluster/options";
-import { simulate } from "@glomers/cluster/run";
-import { TestCluster } from "@glomers/cluster/testing";
+import { simulate, TestCluster } from "glomers/testing";
 import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
 Deno.test("echo: every request is answered at once, even during partitions", async () => {
-  const flags =
-    "-w echo --program - --node-count 3 --rate 50 --time-limit 10 " +
-    "--nemesis partition --nemesis-interval 2 --availability total --seed echo";
-  const result = await simulate(parseRun(flags.split(" ")), echo);
-  assert.equal(result.valid, true, result.explanation.join("\n"));
-  assert.equal(result.latencies["1"], 0);
-  assert.equal(result.net.servers.msgsPerOp, 0);
+  const { figures } = await simulate(echo, {
+    workload: "echo",
+    nodeCount: 3,
+    rate: 50,
+    timeLimit: 10,
+    nemesis: ["partition"],
+    nemesisInterval: 2,
+    availability: "total",
+    seed: "echo",
+  });
+  assert.equal(figures.latency?.max, 0);
+  assert.equal(figures.msgsPerOp, 0);
 });
 
 Deno.test(

@@ -1,46 +1,34 @@
 import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
-import { parseRun } from "@glomers/cluster/options";
-import { simulate } from "@glomers/cluster/run";
+import { simulate } from "glomers/testing";
 import { needs, searchSeeds, sized, tries } from "@glomers/test-support";
+import { HOSTILE } from "../support/hostile.ts";
 
-function run(seed: number, flags: string) {
-  const options = parseRun([
-    "-w",
-    "kafka",
-    "--program",
-    "-",
-    "--concurrency",
-    "2n",
-    "--seed",
-    `${seed}`,
-    ...flags.split(" "),
-  ]);
-  return simulate(options, kafka);
-}
-
+const KAFKA = { workload: "kafka", concurrency: "2n", seed: "1" } as const;
 const RATE = sized({ quick: 40, full: 100 });
-const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +
-  "--p-loss 0.05 --p-duplicate 0.05 --latency 20 --latency-dist exponential";
 
 for (const nodes of [1, 2, 5]) {
   Deno.test(`kafka: no message is lost, moved or duplicated on ${nodes} nodes under all faults`, async () => {
     for (const seed of searchSeeds(tries(10))) {
-      const result = await run(
-        seed,
-        `--node-count ${nodes} --rate ${RATE} --time-limit 15 ${FAULTS}`,
-      );
-      const text = `seed ${seed}: ${result.explanation.join("\n")}`;
-      assert.equal(result.valid, true, text);
+      await simulate(kafka, {
+        ...KAFKA,
+        ...HOSTILE,
+        nodeCount: nodes,
+        rate: RATE,
+        timeLimit: 15,
+        seed: `${seed}`,
+      });
     }
   });
 }
 
 Deno.test("kafka: offsets are small and dense", async () => {
-  const { history } = await run(
-    1,
-    `--node-count 2 --rate 200 --time-limit ${sized({ quick: 2, full: 10 })}`,
-  );
+  const { history } = await simulate(kafka, {
+    ...KAFKA,
+    nodeCount: 2,
+    rate: 200,
+    timeLimit: sized({ quick: 2, full: 10 }),
+  });
   const offsets = new Map<string, Set<number>>();
   for (const { type, f, value } of history) {
     if (type !== "ok" || f !== "send") continue;
@@ -55,31 +43,39 @@ Deno.test("kafka: offsets are small and dense", async () => {
 });
 
 Deno.test("kafka: at most 1.5 messages between servers per operation", async () => {
-  const { valid, net, explanation } = await run(
-    1,
-    "--node-count 2 --rate 1000 --time-limit 5",
-  );
-  assert.equal(valid, true, explanation.join("\n"));
-  assert.ok((net.servers.msgsPerOp ?? 0) <= 1.5, JSON.stringify(net));
+  const { figures } = await simulate(kafka, {
+    ...KAFKA,
+    nodeCount: 2,
+    rate: 1000,
+    timeLimit: 5,
+  });
+  assert.ok(figures.msgsPerOp <= 1.5, `${figures.msgsPerOp}`);
 });
 
 for (
-  const [description, flags] of [
-    ["a partitioned node", "--nemesis partition --seed house/692"],
-    ["an owner that was paused", "--nemesis pause --seed k/397"],
+  const [description, fault, seed] of [
+    ["a partitioned node", "partition", "house/692"],
+    ["an owner that was paused", "pause", "k/397"],
   ]
 ) {
   Deno.test(
     `kafka: ${description} does not lose every slot to a busy writer`,
-    needs(flags.includes("partition") && "slow"),
+    needs(fault === "partition" && "slow"),
     async () => {
-      const options = parseRun(
-        ("-w kafka --program - --node-count 3 --concurrency 8n --time-limit 20 " +
-          "--rate 200 --latency 20 --nemesis-interval 4 --key-count 1 " +
-          `--max-writes-per-key 10000 --recovers-within 5 ${flags}`).split(" "),
-      );
-      const { valid, explanation } = await simulate(options, kafka);
-      assert.equal(valid, true, explanation.join("\n"));
+      await simulate(kafka, {
+        workload: "kafka",
+        nodeCount: 3,
+        concurrency: "8n",
+        timeLimit: 20,
+        rate: 200,
+        latency: 20,
+        nemesis: [fault],
+        nemesisInterval: 4,
+        keyCount: 1,
+        maxWritesPerKey: 10_000,
+        recoversWithin: 5,
+        seed,
+      });
     },
   );
 }
@@ -91,13 +87,16 @@ Deno.test(
     const seeds = [2, 3, 4];
     let total = 0;
     for (const seed of seeds) {
-      const { valid, net, explanation } = await run(
-        seed,
-        "--node-count 5 --rate 500 --time-limit 10 " +
-          "--nemesis partition --nemesis-interval 2",
-      );
-      assert.equal(valid, true, explanation.join("\n"));
-      total += net.servers.msgsPerOp ?? NaN;
+      const { figures } = await simulate(kafka, {
+        ...KAFKA,
+        nodeCount: 5,
+        rate: 500,
+        timeLimit: 10,
+        nemesis: ["partition"],
+        nemesisInterval: 2,
+        seed: `${seed}`,
+      });
+      total += figures.msgsPerOp;
     }
     assert.ok(total / seeds.length <= 4, `${total / seeds.length}`);
   },

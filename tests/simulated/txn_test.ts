@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import txn from "../../txn.ts";
 import { faultCycles, type Victim } from "@glomers/cluster/faults";
-import { parseRun } from "@glomers/cluster/options";
 import { Random } from "@glomers/cluster";
-import { simulate } from "@glomers/cluster/run";
 import {
   type Answer,
+  simulate,
   TestCluster,
   type TestClusterOptions,
-} from "@glomers/cluster/testing";
+} from "glomers/testing";
 import { searchSeeds, sized, tries } from "@glomers/test-support";
 import { operations, reads } from "../support/transactions.ts";
+import { HOSTILE } from "../support/hostile.ts";
 
 class Database extends TestCluster {
   run(id: string, text: string): Answer {
@@ -96,78 +96,54 @@ for (
 ) {
   Deno.test(`txn: ${models} under ${nemesis}, loss, duplication, reordering`, async () => {
     for (const seed of searchSeeds(tries(5))) {
-      const result = await simulate(
-        parseRun([
-          "-w",
-          "txn-rw-register",
-          "--program",
-          "-",
-          "--node-count",
-          "5",
-          "--concurrency",
-          "2n",
-          "--rate",
-          sized({ quick: "100", full: "300" }),
-          "--time-limit",
-          "5",
-          "--nemesis",
-          nemesis,
-          "--nemesis-interval",
-          "1",
-          "--latency",
-          "20",
-          "--latency-dist",
-          "exponential",
-          "--p-loss",
-          "0.05",
-          "--p-duplicate",
-          "0.05",
-          "--consistency-models",
-          models,
-          "--seed",
-          `${seed}`,
-        ]),
-        txn,
-      );
-      assert.equal(result.valid, true, result.explanation.join("\n"));
+      await simulate(txn, {
+        workload: "txn-rw-register",
+        nodeCount: 5,
+        concurrency: "2n",
+        rate: sized({ quick: 100, full: 300 }),
+        timeLimit: 5,
+        ...HOSTILE,
+        nemesis: nemesis.split(","),
+        nemesisInterval: 1,
+        consistencyModels: models.split(","),
+        seed: `${seed}`,
+      });
     }
   });
 }
 
 for (
-  const [name, flags] of [
-    ["one node", "--node-count 1"],
-    ["two nodes, partitions", "--node-count 2 --nemesis partition"],
-    ["five nodes, partitions", "--node-count 5 --nemesis partition"],
-  ]
+  const [name, nodeCount, nemesis] of [
+    ["one node", 1, []],
+    ["two nodes, partitions", 2, ["partition"]],
+    ["five nodes, partitions", 5, ["partition"]],
+  ] as const
 ) {
   Deno.test(`txn: total availability and read committed, ${name}`, async () => {
     const seconds = sized({ quick: 1.5, full: 6 });
-    const result = await simulate(
-      parseRun(
-        `-w txn-rw-register --program - --seed test ${flags} --concurrency 2n --rate 1000 --time-limit ${seconds} --consistency-models read-committed --availability total --nemesis-interval ${
-          seconds / 4
-        }`
-          .split(" "),
-      ),
-      txn,
-    );
-    assert.equal(result.valid, true, result.explanation.join("\n"));
-    assert.equal(result.faultCounts.length > 0, flags.includes("partition"));
-    const { msgsPerOp = 0 } = result.net.servers;
-    if (flags.includes("2")) assert.ok(msgsPerOp <= 0.3, `${msgsPerOp}`);
+    const { figures: { msgsPerOp }, missingFaults } = await simulate(txn, {
+      workload: "txn-rw-register",
+      nodeCount,
+      concurrency: "2n",
+      rate: 1000,
+      timeLimit: seconds,
+      consistencyModels: ["read-committed"],
+      availability: "total",
+      nemesis,
+      nemesisInterval: seconds / 4,
+    });
+    assert.equal(missingFaults, undefined);
+    if (nodeCount === 2) assert.ok(msgsPerOp <= 0.3, `${msgsPerOp}`);
   });
 }
 
 Deno.test("txn: an idle node sends no more in a large cluster than in a cluster of ten", async () => {
   async function sentByEach(nodes: number): Promise<number> {
-    const sentIn = async (seconds: number) => {
-      const flags = "-w txn-rw-register --program - --seed test --rate 0.1 " +
-        `--node-count ${nodes} --time-limit ${seconds}`;
-      const { net } = await simulate(parseRun(flags.split(" ")), txn);
-      return net.servers.sendCount;
-    };
-    return (await sentIn(8) - await sentIn(2)) / nodes;
+    const cluster = new TestCluster(txn, { nodes });
+    await cluster.pass(8000);
+    return cluster.journal.events.filter(({ type, time }) =>
+      type === "send" && time > 2000
+    ).length / nodes;
   }
   const [few, many] = [await sentByEach(10), await sentByEach(30)];
   assert.ok(few > 0 && many < 1.3 * few, `${few} and ${many}`);
