@@ -11,6 +11,18 @@ import { projectTemplate } from "@glomers/bundles/project-template";
 import { type Language } from "./languages.ts";
 import { Project } from "./project.ts";
 import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";
+import { pathToFileURL } from "node:url";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
+
+const ECHO_TEST = `import { fuzz } from "glomers/testing";
+
+const program = new URL("./echo.ts", import.meta.url);
+
+// This test fails until you have solved stage 1.
+Deno.test("echo returns each value, also after a restart", async () => {
+  await fuzz(program, { workload: "echo", nemesis: ["kill"], runs: 20 });
+});
+`;
 
 /**
  * Writes the files of a new project into a folder, which may not exist yet.
@@ -20,6 +32,7 @@ import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";
 export function createProject(root: string, language: Language): Project {
   const files = projectTemplate(language.id);
   files.set(WORKFLOW_FILE, formatWorkflow(language));
+  if (language.id === "typescript") addTest(files);
   const module = files.get("go.mod");
   if (module !== undefined && hasSharedLoopVariables()) {
     files.set("go.mod", module.replace("go 1.22", "go 1.21"));
@@ -30,6 +43,16 @@ export function createProject(root: string, language: Language): Project {
     writeFileSync(path, text, { mode: projectFileMode(text), flag: "wx" });
   }
   return Project.initialize(root, language);
+}
+
+/** Adds a test for `deno test`, which imports the fuzzer from this installation. */
+function addTest(files: Map<string, string>): void {
+  const entry = IS_PACKAGE ? "dist/bin/testing.js" : "workbench/testing.ts";
+  const config = JSON.parse(files.get("deno.json")!);
+  config.imports["glomers/testing"] = pathToFileURL(INSTALLATION + entry).href;
+  config.tasks = { test: "deno test --allow-read --no-check" };
+  files.set("deno.json", `${JSON.stringify(config, null, 2)}\n`);
+  files.set("echo_test.ts", ECHO_TEST);
 }
 
 /** Checks for a Go before 1.22, which would refuse the template's `go.mod`. */
