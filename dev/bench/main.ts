@@ -86,6 +86,7 @@ const areas: Record<
   porcupine_custom: () => import("./peers/areas/porcupine_custom.ts"),
   porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
   check: () => import("./peers/areas/check.ts"),
+  testing: () => import("./peers/areas/testing.ts"),
   sweep: () => import("./peers/areas/sweep.ts"),
   csv: () => import("./peers/areas/csv.ts"),
   rows: () => import("./peers/areas/rows.ts"),
