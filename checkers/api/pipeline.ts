@@ -24,3 +24,4 @@ export {
 export { checkPrepared, type Prepared } from "../pipeline/pipeline.ts";
 export { withTimeLimit } from "../pipeline/time_limit.ts";
 export { schemaOfWorkload } from "../models/schemas.ts";
+export { watchCheckpoints } from "../util/checkpoint.ts";

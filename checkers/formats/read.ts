@@ -29,6 +29,7 @@ import { transactionLines } from "./transaction_lines.ts";
 import { jsonl } from "./json/jsonl.ts";
 import { decodeText } from "./text.ts";
 import { textLines } from "./text_lines.ts";
+import { checkpoint } from "../util/checkpoint.ts";
 
 export { type FormatInfo } from "./format.ts";
 
@@ -124,6 +125,7 @@ export class RecordList implements RecordSink {
   readonly lines: number[] = [];
 
   add(record: EventFields, line: number): void {
+    checkpoint();
     this.records.push(record);
     this.lines.push(line);
   }

@@ -27,7 +27,7 @@ export interface Account {
 
 /** Returns the account after all rules have run, and notes the unknown fields. */
 export function accountFor(context: RuleContext): Account {
-  const { recording, decoder, operations, mapping, log } = context;
+  const { recording, decoder, operations, log } = context;
   const fields = new Map([...recording.fields, ...decoder.roles]);
   if (!context.isChecked) return { fields, readings: [] };
 
@@ -59,7 +59,7 @@ export function accountFor(context: RuleContext): Account {
     log.observe(describeUnused(dropped, "Some cells of these fields"));
   }
 
-  const isGrouped = mapping.transactionField !== undefined;
+  const isGrouped = fields.values().some((roles) => roles.has("transaction"));
   const areSingle = hasOnlySingleSteps(context);
   if (areSingle) {
     log.observe(

@@ -4,7 +4,7 @@
  *
  * @module
  */
-// cspell:ignore checkread primarykey
+// cspell:ignore checkread primarykey ioerr nomem
 import {
   asFlags,
   type Database,
@@ -12,6 +12,7 @@ import {
   type Meaning,
   UnmappedError,
 } from "./mapping.ts";
+import { isCollection, isNothing, looseText } from "./values.ts";
 
 /** The effect of an SQL error. */
 export interface ErrorMeaning {
@@ -30,13 +31,15 @@ const TRANSACTION: ErrorMeaning = { type: "fail", undoes: "transaction" };
 const USUALLY_STATEMENT: ErrorMeaning = { ...STATEMENT, varies: true };
 const USUALLY_TRANSACTION: ErrorMeaning = { ...TRANSACTION, varies: true };
 
+const INDETERMINATE: ErrorMeaning = { type: "info" };
+
+type ErrorTable = readonly (readonly [RegExp, ErrorMeaning])[];
+
 /** The recognized errors, in order of precedence. */
-export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
+const SQL_ERRORS: ErrorTable = [
   // Lost connections and unknown completions: PostgreSQL's errcodes.txt, and
   // MySQL's CR_SERVER_GONE_ERROR and CR_SERVER_LOST.
-  [/^(08\w{3}|40003|57P0[12]|2006|2013)\b|result is ambiguous/, {
-    type: "info",
-  }],
+  [/^(08\w{3}|40003|57P0[12]|2006|2013)\b|result is ambiguous/, INDETERMINATE],
   [/^rollback$/i, TRANSACTION],
   // Oracle, "Statement-Level Rollback".
   [/\bORA-(00001|00060|08177)/, STATEMENT],
@@ -71,6 +74,72 @@ export const SQL_ERRORS: readonly [RegExp, ErrorMeaning][] = [
   [/^(23\d{3}|55P03)\b/, { type: "fail" }],
 ];
 
+// "InnoDB Error Handling": an error of the server undoes its statement. The
+// exceptions are lost connections, errors of the client and forced rollbacks.
+const MYSQL_RULES: ErrorTable = [
+  [
+    /^(1053|115[2-9]|116[01]|118[01]|1927|2\d{3}|4031)$|^ER_(NET_|CONNECTION_|SERVER_SHUT|ERROR_DURING)/,
+    INDETERMINATE,
+  ],
+  [/^(1206|3101)$|^ER_(LOCK_TABLE_FULL|TRANSACTION_ROLLBACK)/, TRANSACTION],
+  [/^[134]\d{3}$|^ER_[A-Z_]+/, STATEMENT],
+];
+
+/** The rules for the remaining codes. The last of each database is its general one. */
+const GENERAL_RULES: Readonly<Record<Database, ErrorTable>> = {
+  // Classes 00 to 02 are no errors, and a server that fails may have committed.
+  postgres: [
+    [/^(57P|58\w|XX0)\w\w$/, INDETERMINATE],
+    [/^(?!0[012])(\d[\dA-Z]|P0|F0|HV)[\dA-Z]{3}$/, { type: "fail" }],
+  ],
+  mysql: MYSQL_RULES,
+  mariadb: MYSQL_RULES,
+  // "Response To Errors Within A Transaction".
+  sqlite: [
+    [/^SQLITE_(FULL|IOERR|INTERRUPT|NOMEM|ABORT)/, INDETERMINATE],
+    [/^SQLITE_(?!OK|DONE|ROW)[A-Z]+/, STATEMENT],
+  ],
+};
+
+/** Returns the errors that are recognized, with their meanings in a database. */
+export function errorsIn(
+  database: Database | undefined,
+  isCommit: boolean,
+): ErrorTable {
+  if (database === undefined) return SQL_ERRORS;
+  return [
+    ...SQL_ERRORS.map(([pattern, meaning]) =>
+      [pattern, meaningIn(database, meaning)] as const
+    ),
+    // A rule about statements does not say what became of a COMMIT.
+    ...GENERAL_RULES[database].map(([pattern, meaning]) =>
+      [
+        pattern,
+        isCommit && meaning === STATEMENT ? INDETERMINATE : meaning,
+      ] as const
+    ),
+  ];
+}
+
+/** The code in a driver's message, such as `(1205, ...)` or `... (SQLSTATE 23505)`. */
+const CODE_IN_MESSAGE = /(?:^\(?|\b(?:error|sqlstate)\W{1,2})(\d\w{3,4})\b/i;
+/** The fields of a driver's error object that identify the error. */
+const ERROR_PART =
+  /^\d$|code|state|errno|name|type|class|message|msg|detail|args/i;
+
+/** Returns the codes and the messages in a cell, which may be an object or a tuple. */
+export function textsOf(cell: unknown): string[] {
+  if (isNothing(cell)) return [];
+  if (isCollection(cell)) {
+    return Object.entries(cell).flatMap(([name, part]) =>
+      ERROR_PART.test(name) ? textsOf(part) : []
+    );
+  }
+  const text = looseText(cell);
+  const code = CODE_IN_MESSAGE.exec(text)?.[1] ?? text;
+  return code === text ? [text] : [text, code];
+}
+
 /** The codes, the names and the messages of a duplicate key. */
 const DUPLICATE_KEY: readonly RegExp[] = [
   /^(23505|1062|2601|2627)\b|\bORA-00001/,
@@ -79,17 +148,19 @@ const DUPLICATE_KEY: readonly RegExp[] = [
 ];
 
 export function isDuplicateKey(error: unknown): boolean {
-  return DUPLICATE_KEY.some((pattern) => pattern.test(`${error}`));
+  return textsOf(error).some((text) =>
+    DUPLICATE_KEY.some((pattern) => pattern.test(text))
+  );
 }
 
 /** Narrows the meaning of an error to that in a database with default settings. */
-export function meaningIn(
-  database: Database | undefined,
+function meaningIn(
+  database: Database,
   meaning: ErrorMeaning,
 ): ErrorMeaning {
   // In PostgreSQL, the effect depends on the savepoints and not on the code.
   if (
-    database === undefined || database === "postgres" || meaning.type === "info"
+    database === "postgres" || meaning.type === "info"
   ) return meaning;
   return meaning.undoes === "transaction" ? TRANSACTION : STATEMENT;
 }

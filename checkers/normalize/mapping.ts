@@ -128,7 +128,7 @@ export class Mapping {
         throw new TypeError(`"${right}" is not one of ${DATABASES.join(", ")}`);
       } else if (left === "transaction") {
         this.transactionField = right;
-        this.#addFields("ignore", right, left);
+        if (right !== "none") this.#addFields("ignore", right, left);
       } else if (left.includes(".")) {
         // Field paths and words can both contain dots, so the separator is
         // ambiguous. Split at the first dot and, if the right-hand side is a

@@ -28,6 +28,7 @@ import { Decoder } from "./records/decoder.ts";
 import {
   interpret,
   type InterpretedHistory,
+  missingColumns,
   withEntries,
 } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf, unusedOf } from "./records/parts.ts";
@@ -52,6 +53,7 @@ import { versions } from "./rules/versions.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
 import { standardCommits } from "./standard/standard_transactions.ts";
 import { asFlags } from "./mapping.ts";
+import { HistoryError } from "../formats/format.ts";
 
 /** The rules for a model with a schema, in the order in which they run. */
 const RULES: readonly Rule[] = [
@@ -132,6 +134,23 @@ const LATE_START = 1e10;
  * @throws {HistoryError} if the history cannot be read without guessing
  */
 export function normalize(
+  recording: InterpretedHistory,
+  target: Target,
+): Normalized {
+  try {
+    return applyWithAdvice(recording, target);
+  } catch (error) {
+    const { file, interpretation, statements } = recording;
+    const { schema } = target;
+    const takesTransactions = schema === "reader" ||
+      typeof schema !== "string" && "txn" in schema.operations;
+    const mayBeUngrouped = error instanceof HistoryError && takesTransactions &&
+      statements === undefined;
+    throw mayBeUngrouped && missingColumns(file, interpretation) || error;
+  }
+}
+
+function applyWithAdvice(
   recording: InterpretedHistory,
   target: Target,
 ): Normalized {

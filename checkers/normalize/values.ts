@@ -5,7 +5,7 @@
  */
 import { isObject } from "@glomers/maelstrom/basics";
 import { type EventFields } from "../formats/format.ts";
-import { floatText } from "@glomers/common";
+import { canonicalJson, floatText } from "@glomers/common";
 
 export function isNothing(value: unknown): value is null | undefined {
   return value === undefined || value === null;
@@ -43,4 +43,17 @@ export function isZeroValue(value: unknown): boolean {
  */
 export function hasPlaceholder(value: unknown): boolean {
   return value === null || Array.isArray(value) && value.some(hasPlaceholder);
+}
+
+export function isCollection(
+  value: unknown,
+): value is readonly unknown[] | EventFields {
+  return Array.isArray(value) || isRecord(value);
+}
+
+/** Returns text that is the same for 10, 10.0 and "10", which drivers confuse. */
+export function looseText(value: unknown): string {
+  if (isCollection(value)) return canonicalJson(value);
+  const text = `${isObject(value) ? floatText(value) : value}`;
+  return text.includes(".") ? text.replace(/^(-?\d+)\.0+$/, "$1") : text;
 }

@@ -23,7 +23,9 @@ export function attachObservations(context: RuleContext): void {
   for (const [operation, own] of reports) {
     // An UPDATE follows the INSERT of its row even if neither reports anything.
     const observations = own.map((report) => observer.observe(report))
-      .filter(({ seen, f }) => seen || f === "insert" || f === "update");
+      .filter(({ seen, surplus, f }) =>
+        seen || surplus || f === "insert" || f === "update"
+      );
     if (observations.length > 0) operation.observations = observations;
   }
   markUsed(all.map(({ cells }) => cells), context);

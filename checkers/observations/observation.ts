@@ -17,6 +17,8 @@ export interface Observation {
   readonly seen: Seen | undefined;
   /** Whether the write changed nothing. In a transaction, it then has no step. */
   readonly isRefused?: boolean;
+  /** The rows that a statement found, if the whole log creates fewer for its key. */
+  readonly surplus?: { readonly found: number; readonly created: number };
   /** The key, in a transaction. */
   readonly key?: unknown;
   /** The number of steps that precede the write, in a transaction. */

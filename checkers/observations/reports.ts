@@ -13,6 +13,9 @@ import {
 } from "../formats/field_names.ts";
 import { type EventFields } from "../formats/format.ts";
 import { type Mapping } from "../normalize/mapping.ts";
+import { isCollection, isNothing, looseText } from "../normalize/values.ts";
+import { type Observation } from "./observation.ts";
+import { checkpoint } from "../util/checkpoint.ts";
 
 /** A field of one write. */
 export interface ReportedField {
@@ -40,6 +43,7 @@ export interface Report {
   readonly hasReply: boolean;
   /** Checks that the row cannot already have had the value, in a log of statements. */
   readonly isNewValue?: () => boolean;
+  readonly surplus?: Observation["surplus"];
   /** The key and the number of preceding steps, in a transaction. */
   readonly place?: { readonly key: unknown; readonly step: number };
 }
@@ -48,6 +52,7 @@ export function cellsIn(
   fields: EventFields | undefined,
   mapping: Mapping,
 ): Cells {
+  checkpoint();
   const cells: Cells = {};
   let matched: ReportedField | undefined;
   for (const field in fields) {
@@ -66,9 +71,9 @@ export function cellsIn(
 
 /** Prefers the user's choice, and then a count of 0, which rules out a change. */
 function rankOf(cell: ReportedField): number {
-  if (cell.isMapped) return 3;
-  if (countIn(cell) === 0) return 2;
-  return isEmpty(cell) ? 0 : 1;
+  if (cell.isMapped) return 4;
+  if (countIn(cell) === 0) return 3;
+  return isEmpty(cell) ? 0 : countIn(cell) === undefined ? 1 : 2;
 }
 
 /** Checks for Redis's GETSET, whose result is the value that it replaced. */
@@ -80,12 +85,18 @@ export function isEmpty({ value }: ReportedField): boolean {
   return value === null || value === "";
 }
 
+/** PostgreSQL's reply to a statement. */
+export const COMMAND_TAG = /^(?:SELECT|UPDATE|DELETE|MERGE|INSERT 0) (\d+)$/;
+
 /** Returns the number of rows. Drivers report an unknown number as -1. */
 export function countIn(cell: ReportedField | undefined): number | undefined {
-  if (typeof cell?.value === "boolean") return Number(cell.value);
-  const match = /^(?:(?:UPDATE|DELETE|INSERT 0) )?(\d+)$/.exec(
-    `${cell?.value}`,
-  );
+  const value = cell?.value;
+  if (typeof value === "boolean" || value === 0 || value === 1) {
+    return Number(value);
+  }
+  if (isNothing(value) || isCollection(value)) return undefined;
+  const text = looseText(value);
+  const match = /^(\d+)$/.exec(text) ?? COMMAND_TAG.exec(text);
   return match === null ? undefined : Number(match[1]);
 }
 

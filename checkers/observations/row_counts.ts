@@ -13,9 +13,8 @@ import { isAbort } from "../normalize/records/sessions.ts";
 import {
   isSuccessfulAccess,
   type Statement,
-  valueOf,
 } from "../normalize/records/sql_words.ts";
-import { isNothing } from "../normalize/values.ts";
+import { isNothing, looseText } from "../normalize/values.ts";
 import { countIn, type Report } from "./reports.ts";
 
 const CREATES = /^(insert|upsert|replace|merge)$/i;
@@ -58,10 +57,10 @@ function seenWrites(
     const previous = reports.get(row)?.cells.previous;
     if (previous) seen.add(versionOf(row, previous.value));
     if (row.kind === "read") {
-      seen.add(versionOf(row, valueOf(row, row.response)));
+      seen.add(versionOf(row, row.value));
     }
   }
-  return (write) => seen.has(versionOf(write, valueOf(write, write.response)));
+  return (write) => seen.has(versionOf(write, write.value));
 }
 
 /** Handles a column such as `rows` that is 0 in every write. */
@@ -70,7 +69,9 @@ function settleZeroCounts(statements: StatementLog): void {
   const [first] = reports.values();
   const count = first?.cells.rows;
   if (!count || count.isMapped || COUNTS_WRITES.test(count.field)) return;
-  if (reports.values().some(({ cells }) => `${cells.rows?.value}` !== "0")) {
+  if (
+    reports.values().some(({ cells }) => looseText(cells.rows?.value) !== "0")
+  ) {
     return;
   }
 
@@ -142,7 +143,7 @@ function* doubtfulUpdates(
   const provesRow = ({ row, outcome }: Access): boolean =>
     outcome === "ok" && !DELETES.test(row.f) &&
     (row.kind === "read"
-      ? !isNothing(valueOf(row, row.response))
+      ? !isNothing(row.value)
       : CREATES.test(row.f) || isSeen(row));
 
   const byKey = Map.groupBy(

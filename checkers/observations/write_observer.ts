@@ -60,7 +60,10 @@ export class WriteObserver {
   }
 
   observe(report: Report): Observation {
-    const { f, isRefused, place, cells, line } = report;
+    const { f, isRefused, place, cells, line, surplus } = report;
+    if (surplus) {
+      return { f: fold(f), seen: undefined, isRefused, surplus, ...place };
+    }
     const condition = cells["if-absent"];
     if (condition?.isMapped && requiresAbsence(condition) === undefined) {
       reportUnchecked(condition, line, this.context);

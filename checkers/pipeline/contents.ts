@@ -33,6 +33,9 @@ import {
 } from "./pipeline.ts";
 import { canCheckStandard } from "./standard_pipeline.ts";
 import { standardReadings } from "../questions/standard_readings.ts";
+import { Mapping } from "../normalize/mapping.ts";
+import { NO_IDS, proposeEntries } from "../normalize/records/sql_proposal.ts";
+import { SAMPLE_SIZE } from "../normalize/records/sql_refusal.ts";
 
 /** The names of the formats that a user may select. */
 export const formatNames: readonly string[] = [...formats, textLines].map((
@@ -110,11 +113,17 @@ export async function parseFiles(
  */
 export function contentsOf(
   parsed: Parsed,
-  { map, strict, isVerbatim }: Interpretation,
+  { map, strict, isVerbatim, checker }:
+    & Interpretation
+    & Pick<ParseOptions, "checker">,
 ): Contents {
   let recording: InterpretedHistory | undefined;
   const recordingOf = (): InterpretedHistory =>
-    recording ??= interpret(parsed.records(), { map, strict, isVerbatim });
+    recording ??= interpret(parsed.records(), {
+      map: needsNoIds(parsed, map, checker) ? [...map, NO_IDS] : map,
+      strict,
+      isVerbatim,
+    });
   const { standard } = parsed;
   return standard === undefined
     ? { format: recordingOf().file.format, recording: recordingOf() }
@@ -125,6 +134,21 @@ export function contentsOf(
         return recordingOf();
       },
     };
+}
+
+/** Checks for a database's log of statements that has no transaction IDs to map. */
+function needsNoIds(
+  parsed: Parsed,
+  map: readonly string[],
+  checker?: Checker,
+): boolean {
+  const mapping = new Mapping(map);
+  if (
+    !mapping.database || mapping.transactionField ||
+    checker && checker.name !== "rw-register"
+  ) return false;
+  return proposeEntries(parsed.records().records.slice(0, SAMPLE_SIZE), mapping)
+    .join() === NO_IDS;
 }
 
 /**

@@ -37,7 +37,9 @@ export function dryRunOf(
     ? normalizeFor(recording, checker)
     : eventsOf(recording);
   const notes = [...normalized.notes, ...modelNotes];
-  if (!checker) notes.push(`No model was applied: ${whyNoModel(contents)}`);
+  if (!checker) {
+    notes.push(`No model was applied: ${whyNoModel(contents).message}`);
+  }
   return {
     history: name,
     model: checker?.name,

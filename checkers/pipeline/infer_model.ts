@@ -6,7 +6,10 @@
  */
 import { HistoryError } from "../formats/format.ts";
 import { asFlags } from "../normalize/mapping.ts";
-import { type InterpretedHistory } from "../normalize/records/interpret.ts";
+import {
+  type InterpretedHistory,
+  missingColumns,
+} from "../normalize/records/interpret.ts";
 import { type Contents, historyOf } from "./contents.ts";
 import { type Checker } from "../models/definition.ts";
 import { functionsOf, modelsWithFunctions } from "./functions.ts";
@@ -56,7 +59,13 @@ function accepts(checker: Checker, recording: InterpretedHistory): boolean {
 }
 
 /** Explains why no model was chosen, and how to choose one. */
-export function whyNoModel({ recording }: Contents): string {
+export function whyNoModel({ recording }: Contents): HistoryError {
+  const { file, interpretation, statements } = recording;
+  return !statements && missingColumns(file, interpretation) ||
+    new HistoryError(describeFunctions(recording));
+}
+
+function describeFunctions(recording: InterpretedHistory): string {
   const functions = functionsOf(recording);
   if (functions.length === 0) return "the history has no client operations";
   const listed = functions.slice(0, MAX_LISTED).join(", ");

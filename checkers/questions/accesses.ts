@@ -15,7 +15,7 @@ import {
   signalsOf,
   unusedOf,
 } from "../normalize/records/parts.ts";
-import { type Statement, valueOf } from "../normalize/records/sql_words.ts";
+import { type Statement } from "../normalize/records/sql_words.ts";
 import { stepsIn } from "../normalize/rules/steps.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 
@@ -50,7 +50,7 @@ function fromStatement(statement: Statement): RecordAccess {
     outcome: outcome === "unclear" ? "info" : outcome,
     isStated: statesOutcome(response),
     key: request.key,
-    value: valueOf(statement, response),
+    value: statement.value,
     unused: unusedOf(request, response),
   };
 }

@@ -12,9 +12,14 @@ import {
 import { meaningOfWord } from "../normalize/outcome_words.ts";
 import { fieldOf, type RecordParts } from "../normalize/records/parts.ts";
 import { type RecordedOperation } from "../normalize/records/recording.ts";
-import { type Statement, valueOf } from "../normalize/records/sql_words.ts";
+import { type Statement } from "../normalize/records/sql_words.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
-import { isNothing, isRecord, isZeroValue } from "../normalize/values.ts";
+import {
+  isNothing,
+  isRecord,
+  isZeroValue,
+  looseText,
+} from "../normalize/values.ts";
 
 const DATA_ROLES = ["key", "value", "input", "output", "from", "to"] as const;
 
@@ -98,10 +103,10 @@ export function fieldsWithDroppedCells(
 
 /** Returns undefined for a statement whose cells have other meanings. */
 function usedByStatement(row: Statement): unknown[] | undefined {
-  const { kind, request: { key }, response } = row;
+  const { kind, request: { key } } = row;
   if (kind === "begin" || kind === "commit" || kind === "rollback") return [];
   if (kind !== "read" && kind !== "write" || isNothing(key)) return undefined;
-  return [key, valueOf(row, response)];
+  return [key, row.value];
 }
 
 function usedByOperation(operation: RuleOperation): unknown[] {
@@ -118,7 +123,7 @@ function contains(used: unknown, cell: unknown): boolean {
   }
   return Array.isArray(used) || isRecord(used)
     ? Object.values(used).some((part) => contains(part, cell))
-    : `${used}` === `${cell}`;
+    : looseText(used) === looseText(cell);
 }
 
 /** Checks for `true`, a count of 1, a word such as `OK`, or a command tag. */

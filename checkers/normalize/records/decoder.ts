@@ -31,6 +31,8 @@ import { compoundKey, type RecordParts, type Signal } from "./parts.ts";
 import { Recipes } from "./recipes.ts";
 
 const RULE = "field-names";
+/** The number of records among which a log of statements has a SELECT. */
+const SQL_SAMPLE = 5000;
 
 /** Fields that checkers and reports read directly. */
 export const KEPT: ReadonlySet<string> = new Set(["node", "final", "again"]);
@@ -93,6 +95,7 @@ export class Decoder {
   readonly #assumptions: Assumptions;
   readonly #records: readonly EventFields[];
   readonly #resultFields = new Map<string, boolean>();
+  readonly #sqlFields = new Map<string, boolean>();
   readonly #functionFields = new Map<string, boolean>();
 
   /** @param records the whole file, for the choices that apply to all of it */
@@ -335,7 +338,22 @@ export class Decoder {
     const isRival = (other: Field): boolean =>
       other !== field && mayNameFunction(other) && !isExtra(other);
     return field.role === "type-or-f" && words.test(fold(`${field.value}`)) &&
-      !fields.some(isRival);
+        !fields.some(isRival) ||
+      this.#holdsSql(field.path);
+  }
+
+  /** Decides, once per file, whether a field has SQL statements or their command tags. */
+  #holdsSql(path: string): boolean {
+    // Other histories have inserts and updates too, but no field of transactions.
+    const verb = this.#mapping.transactionField === undefined
+      ? /^select\b/i
+      : /^(select|insert|update|upsert|delete)\b/i;
+    const hasVerb = ({ [path]: word }: EventFields): boolean =>
+      typeof word === "string" && verb.test(word);
+    return this.#sqlFields.getOrInsertComputed(
+      path,
+      () => this.#records.slice(0, SQL_SAMPLE).some(hasVerb),
+    );
   }
 
   /** Decides, once per file, whether a field has a word that is not an event type. */
@@ -420,6 +438,7 @@ export class Decoder {
     if (isOpType(folded)) return folded;
     const meaning = meaningOfWord(word);
     if (meaning !== "invoke" && meaning !== "return") return undefined;
+    if (field.role === "status" && this.#holdsSql(field.path)) return undefined;
     const kind = meaning === "invoke" ? "an invocation" : "a completion";
     this.#assumptions.apply(RULE, `The type "${word}" is read as ${kind}.`);
     return meaning;

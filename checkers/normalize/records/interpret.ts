@@ -26,6 +26,8 @@ import { sqlTextError } from "./sql_text.ts";
 import { withReply, writesObjects } from "./sql_replies.ts";
 import { type Statement, withSqlOutcome } from "./sql_words.ts";
 import { asStatement, groupStatements, requireGrouping } from "./statements.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
+import { testedProposal } from "./sql_refusal.ts";
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {
@@ -77,9 +79,27 @@ export function interpret(
   try {
     return interpretWithAdvice(file, interpretation);
   } catch (error) {
-    throw error instanceof HistoryError &&
-        sqlTextError(file, interpretation.map) || error;
+    if (!(error instanceof HistoryError)) throw error;
+    const proposal = missingColumns(file, interpretation, error);
+    throw proposal?.suggestions.length
+      ? proposal
+      : sqlTextError(file, interpretation.map) ?? proposal ?? error;
   }
+}
+
+/** Returns one error with all the entries that a log of statements lacks, if any. */
+export function missingColumns(
+  file: Records,
+  interpretation: Interpretation,
+  original?: HistoryError,
+): HistoryError | undefined {
+  return testedProposal(
+    file,
+    new Mapping(interpretation.map),
+    (sample, entries) =>
+      interpretWithAdvice(sample, withEntries(interpretation, entries)),
+    original,
+  );
 }
 
 function interpretWithAdvice(
@@ -133,6 +153,7 @@ function interpretRecords(
   let hasInvocations = false;
   let hasObjects: boolean | undefined;
   for (let position = 0; position < records.length; position++) {
+    checkpoint();
     const record = records[position];
     const line = lines[position];
     let parts = interpretation.isVerbatim
@@ -171,9 +192,10 @@ function interpretRecords(
     fields: decoder.roles,
     log,
   };
-  return transactionField === undefined
-    ? recording
-    : { ...recording, ...groupStatements(recording, transactionField, log) };
+  return transactionField === undefined ? recording : {
+    ...recording,
+    ...groupStatements(recording, transactionField, log, decoder),
+  };
 }
 
 function timelineOf(

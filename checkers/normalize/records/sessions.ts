@@ -14,6 +14,7 @@ import {
   isSuccessfulAccess,
   type Statement,
 } from "./sql_words.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 /** The statements of one transaction. */
 export interface StatementGroup {
@@ -59,7 +60,9 @@ export function isAbort(
 ): boolean {
   if (outcome !== "fail") return false;
   return stated === "fail" || response.sqlError?.undoes === "transaction" ||
-    signalsOf(response).some(({ value }) => ABORTED.test(`${value}`));
+    signalsOf(response).some(({ value }) =>
+      typeof value === "string" && ABORTED.test(value)
+    );
 }
 
 /** Checks for an error that undoes its transaction under any settings. */
@@ -89,6 +92,7 @@ export function groupSession(
   const hasEndings = session.some(isEnding);
   let beginsImplicitly = false;
   for (const row of session) {
+    checkpoint();
     if (row.kind === "setting") {
       const text = fold([row.f, row.request.key, row.request.value].join(""));
       const [, name, on] = AUTOCOMMIT_SETTING.exec(text) ?? [];

@@ -9,14 +9,16 @@ import { unknownField } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { fieldOf, type RecordParts } from "./parts.ts";
-import { accessesData, type Statement, valueOf } from "./sql_words.ts";
+import { accessesData, type Statement } from "./sql_words.ts";
 import { unusedFields } from "./suggestions.ts";
+import { errorsIn, textsOf } from "../database_meanings.ts";
 
+const ERROR_NAME = /^(?!last|prev).*(err|exc|fail|state|code|msg|message)/i;
 const WRITE = /^(insert|update|upsert)$/i;
 /** The words with which the first statement of a log usually begins. */
 const FIRST_WORD = /^(begin|start|select|insert|update|upsert)\b/i;
 
-const filledFields = (parts: RecordParts): string[] =>
+export const filledFields = (parts: RecordParts): string[] =>
   unusedFields(parts, (cell) => !isNothing(cell));
 
 /** Asks for a statement's own columns before any other could be taken for a time. */
@@ -50,7 +52,8 @@ export function requireValues(all: readonly Statement[]): void {
   const writes = keyed.filter(({ f }) => WRITE.test(f));
   const reads = keyed.filter(({ kind }) => kind === "read");
   for (const [rows, role] of [[writes, "value"], [reads, "output"]] as const) {
-    if (rows.some((row) => !isNothing(valueOf(row, row.response)))) continue;
+    if (rows.some((row) => !isNothing(row.value))) continue;
+    if (role === "output" && rows.every(({ count }) => count === 0)) continue;
     // A column that a BEGIN or a COMMIT fills holds no values.
     const others = new Set(
       all.filter((row) => !accessesData(row)).flatMap((
@@ -72,6 +75,34 @@ export function requireValues(all: readonly Statement[]): void {
         !others.has(name) && !reportRoleOfName(name)
       );
       if (fields.length > 0) throw unknownField(problem, line, role, fields);
+    }
+  }
+}
+
+/** Checks for a database's error in a field that is named for errors. */
+export function isErrorCell(field: string, cell: unknown): boolean {
+  return ERROR_NAME.test(field) &&
+    textsOf(cell).some((text) =>
+      !/^rollback$/i.test(text) &&
+      errorsIn(undefined, false).some(([pattern]) => pattern.test(text))
+    );
+}
+
+/** Rejects a log in which a failed statement would be read as successful. */
+export function requireErrors(all: readonly Statement[]): void {
+  for (const row of all) {
+    if (row.outcome !== "ok" || !accessesData(row) && row.kind !== "commit") {
+      continue;
+    }
+    const unused = row.response?.unused;
+    for (const field in unused) {
+      if (!isErrorCell(field, unused[field])) continue;
+      throw new MappingError(
+        `the ${row.f} has an error in "${field}", which has no role`,
+        row.responseLine,
+        [`error=${field}`],
+        "Unless you ignore that field",
+      );
     }
   }
 }

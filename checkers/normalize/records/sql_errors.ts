@@ -9,6 +9,7 @@ import { isAbort, isCertainAbort } from "./sessions.ts";
 import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
 import { signalsOf } from "./parts.ts";
 import { meaningOfWord, topicOf } from "../outcome_words.ts";
+import { textsOf } from "../database_meanings.ts";
 
 /** An error whose effect on a transaction had to be assumed. */
 interface Doubt {
@@ -120,7 +121,8 @@ function mayHaveRun({ outcome, response }: Statement): boolean {
   if (outcome === "fail") return false;
   return response === undefined || response.type === "info" ||
     signalsOf(response).some(({ value }) =>
-      meaningOfWord(value) === "info" || topicOf(`${value}`) !== undefined
+      meaningOfWord(value) === "info" ||
+      topicOf(textsOf(value).join()) !== undefined
     );
 }
 

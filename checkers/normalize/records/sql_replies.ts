@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fold } from "../../formats/field_names.ts";
+import { fold, reportRoleOfName } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
 import { Assumptions } from "../assumptions.ts";
 import { type Mapping } from "../mapping.ts";
@@ -11,6 +11,7 @@ import { isNothing, isRecord } from "../values.ts";
 import { Decoder } from "./decoder.ts";
 import { fieldOf, type RecordParts, signalsOf } from "./parts.ts";
 import { READ } from "./sql_words.ts";
+import { ROWS_FIELD } from "./sql_results.ts";
 
 /** Checks whether statements write objects, which results may then be too. */
 export function writesObjects(
@@ -26,7 +27,7 @@ export function writesObjects(
   });
 }
 
-/** Replaces a statement's reply object with its fields. */
+/** Replaces a statement's reply object with its fields, unless it is a row. */
 export function withReply(
   parts: RecordParts,
   output: EventFields,
@@ -35,6 +36,12 @@ export function withReply(
 ): RecordParts {
   const reply = decoder.decodeResult(output, fieldOf(parts, "output"), line);
   const role = reply.value === undefined ? "output" : "value";
+  const isRow = READ.test(fold(`${parts.f}`)) && reply[role] === undefined &&
+    signalsOf(reply).length === 0 &&
+    !Object.keys(output).some((name) =>
+      reportRoleOfName(name) || ROWS_FIELD.test(fold(name))
+    );
+  if (isRow) return parts;
   const unused = { ...parts.unused, ...reply.unused };
   for (const other of ["key", "output"] as const) {
     if (other === role || reply[other] === undefined) continue;

@@ -30,8 +30,8 @@ import {
   accessesData,
   isSuccessfulAccess,
   type Statement,
-  valueOf,
 } from "./sql_words.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 const NO_ROWS = "A statement that changed no rows is not read as a write.";
 
@@ -45,20 +45,24 @@ export interface SqlTransaction extends RecordedOperation {
 export function transactionOf(
   rows: readonly Statement[],
   implied: "fail" | "info" | undefined,
-  { log, commits, times, reports }: {
+  { log, commits, times, reports, surplus }: {
     log: Assumptions;
     commits: Commits;
     times: Float64Array | undefined;
     reports: ReadonlyMap<Statement, Report>;
+    surplus: ReadonlyMap<Statement, Report>;
   },
 ): SqlTransaction {
+  checkpoint();
   const [{ line, request: opening }] = rows;
   const last = rows[rows.length - 1];
-  const effective = rows.filter((row) => !reports.get(row)?.isRefused);
-  if (effective.length < rows.length) log.apply("pairing", NO_ROWS, line);
-  const kept = last.kind === "rollback"
-    ? effective
-    : applySavepoints(effective);
+  const isRefused = (row: Statement): boolean =>
+    reports.get(row)?.isRefused === true;
+  if (rows.some(isRefused)) log.apply("pairing", NO_ROWS, line);
+  const lasting = last.kind === "rollback"
+    ? rows
+    : applySavepoints(rows, isRefused);
+  const kept = lasting.filter((row) => !isRefused(row));
   const type = last.kind === "commit" && last.outcome === "ok"
     ? afterCommit(kept, commits) ?? last.response?.type
     : withoutCommit(kept, last, implied);
@@ -98,7 +102,10 @@ export function transactionOf(
     line,
     responseLine: line,
     accesses: times && timedAccesses(rows, new Set(statements), times),
-    reports: placeReports(rows, new Set(statements), reports, stepsOf),
+    reports: [
+      ...rows.flatMap((row) => surplus.get(row) ?? []),
+      ...placeReports(lasting, new Set(statements), reports, stepsOf),
+    ],
   };
 }
 
@@ -124,7 +131,10 @@ function timedAccesses(
 }
 
 /** Removes the writes and errors that a rollback to a savepoint undoes. */
-function applySavepoints(rows: readonly Statement[]): Statement[] {
+function applySavepoints(
+  rows: readonly Statement[],
+  isRefused: (row: Statement) => boolean,
+): Statement[] {
   let kept: Statement[] = [];
   for (const row of rows) {
     if (row.kind !== "undo" && row.kind !== "release" || row.outcome !== "ok") {
@@ -153,8 +163,9 @@ function applySavepoints(rows: readonly Statement[]): Statement[] {
     if (undone.some(isAbort) && !kept.some(accessesData)) continue;
     const written = new Map<string, unknown>();
     for (const statement of undone.filter(isSuccessfulAccess)) {
+      if (isRefused(statement)) continue;
       const key = canonicalJson(statement.request.key ?? null);
-      const value = valueOf(statement, statement.response);
+      const { value } = statement;
       const isRead = statement.kind === "read";
       if (
         isNothing(statement.request.key) ||
@@ -238,7 +249,8 @@ function stepsOf(row: Statement, response?: RecordParts): readonly unknown[] {
   const isRead = row.kind === "read";
   const f = isRead ? "r" : row.f.replace(/^(upsert|replace|merge)$/i, "w");
   if (!isNothing(request.key)) {
-    return [[f, request.key, valueOf(row, response)]];
+    const sent = isRead ? null : request.value ?? request.input ?? null;
+    return [[f, request.key, response ? row.value : sent]];
   }
   const argument = request.value ?? request.input;
   const result = response?.output ?? response?.value;

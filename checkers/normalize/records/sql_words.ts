@@ -7,13 +7,15 @@
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { meaningIn, SQL_ERRORS, statedMeaning } from "../database_meanings.ts";
+import { errorsIn, statedMeaning, textsOf } from "../database_meanings.ts";
 import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 import { evidenceOf, type SignalReading } from "../signals.ts";
 import { isNothing } from "../values.ts";
 import { type RecordParts, type Signal, signalsOf } from "./parts.ts";
 import { type RecordedOperation } from "./recording.ts";
+import { type Cells, COMMAND_TAG } from "../../observations/reports.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 /** The patterns of folded statements. A group captures a savepoint's name. */
 const CONTROLS = [
@@ -46,6 +48,12 @@ export interface Statement extends RecordedOperation {
   readonly outcome: "ok" | "fail" | "info" | "unclear";
   /** The outcome that `--map` gives to a transaction with this statement's error. */
   readonly stated: "ok" | "fail" | "info" | undefined;
+  /** The value that was read or written, or null. `sql_results.ts` sets these three. */
+  value: unknown;
+  /** The number of rows that were returned or changed, if the log has it. */
+  count: number | undefined;
+  /** The fields in which a successful write reports what it found. */
+  cells: Cells | undefined;
 }
 
 export function parseStatement(
@@ -53,6 +61,7 @@ export function parseStatement(
   position: number,
   mapping: Mapping,
 ): Statement {
+  checkpoint();
   const f = row.f.trim().replace(/;$/, "").trimEnd();
   const word = fold(f);
   const { key, value, input } = row.request;
@@ -70,6 +79,9 @@ export function parseStatement(
     savepoint: pattern ? savepointOf(f, pattern, key ?? value) : "",
     outcome,
     stated: outcome === "ok" ? undefined : statedOutcome(row, mapping),
+    value: null,
+    count: undefined,
+    cells: undefined,
   };
 }
 
@@ -79,22 +91,6 @@ export function accessesData({ kind }: Statement): boolean {
 
 export function isSuccessfulAccess(row: Statement): boolean {
   return row.outcome === "ok" && accessesData(row);
-}
-
-/** Returns the value that a statement with a key read or wrote. */
-export function valueOf(
-  { kind, request }: Statement,
-  response?: RecordParts,
-): unknown {
-  // PostgreSQL's command tag counts the rows, so it is not the value.
-  const isTag = /^SELECT \d+$/.test(`${response?.output}`);
-  if (kind === "read" && isTag && response?.value !== undefined) {
-    return response.value;
-  }
-  const value = kind === "read"
-    ? response?.output
-    : request.value ?? request.input;
-  return value ?? response?.value ?? null;
 }
 
 /** Returns a savepoint's name. Only double quotes preserve its letter case. */
@@ -137,12 +133,11 @@ function statedOutcome(
   mapping: Mapping,
 ): Statement["stated"] {
   const words = response
-    ? signalsOf(response).map(({ value }) => `${value}`)
+    ? signalsOf(response).flatMap(({ value }) => textsOf(value))
     : [];
   // The word `error` stands for every error, so it has the lowest precedence.
   return [
     ...words.filter((word) => fold(word) !== "error"),
-    ...words.flatMap((word) => CODE_IN_MESSAGE.exec(word)?.[1] ?? []),
     response?.sqlError?.code ?? ANY_WORD,
     "error",
   ].map((word) =>
@@ -150,9 +145,7 @@ function statedOutcome(
   ).find(Boolean);
 }
 
-/** The code in a driver's message, such as `(1205, ...)` or `... (SQLSTATE 23505)`. */
-const CODE_IN_MESSAGE = /(?:^\(?|\b(?:error|sqlstate)\W{1,2})(\d\w{3,4})\b/i;
-const CODE_FIELD = /^(sqlstate|sqlcode|pgcode|errno|errornumber)$/;
+export const CODE_FIELD = /^(sqlstate|sqlcode|pgcode|errno|errornumber)$/;
 const FAILURE_REPLY =
   /^(error|fail|abort|rolled.?back|deadlock|serialization|timeout|unknown|40001|40P01)/i;
 const SUCCESS = /^(00000|SQLITE_(OK|DONE|ROW))$/;
@@ -166,7 +159,18 @@ export function withSqlOutcome(
 ): RecordParts {
   if (parts.type === "invoke" || parts.type === "info") return parts;
   const unused = { ...parts.unused };
-  const signals = [...signalsOf(parts)];
+  const signals: Signal[] = [];
+  for (const signal of signalsOf(parts)) {
+    const { field, role, value } = signal;
+    // psycopg calls PostgreSQL's reply the status message.
+    const isTag = role === "status" && typeof value === "string" &&
+      COMMAND_TAG.test(value);
+    if (isTag) unused[field] = value;
+    const isEcho = role === "status" && typeof value === "string" &&
+      value !== "" && fold(`${parts.f}`).startsWith(fold(value)) &&
+      !/^(rollback|abort)$/i.test(`${parts.f}`);
+    signals.push(isTag || isEcho ? { ...signal, value: "ok" } : signal);
+  }
   for (const [field, value] of Object.entries(unused)) {
     if (!CODE_FIELD.test(fold(field))) continue;
     signals.push({ field, role: "error", value });
@@ -175,7 +179,9 @@ export function withSqlOutcome(
   // PostgreSQL answers the COMMIT of an aborted transaction with ROLLBACK.
   if (/^(commit|end)/i.test(`${parts.f}`)) {
     const replies = [parts.output, parts.value, ...Object.values(unused)];
-    const value = replies.find((reply) => /^rollback$/i.test(`${reply}`));
+    const value = replies.find((reply) =>
+      /^rollback$/i.test(textsOf(reply).join())
+    );
     if (value) signals.push({ field: "result", role: "status", value });
   }
   const { f, output, value, input } = parts;
@@ -185,25 +191,34 @@ export function withSqlOutcome(
     signals.push({ field: "result", role: "error", value: output });
   }
   const mapped = ({ field, role, value }: Signal): string | undefined =>
-    mapping.meaningOf(`${value}`, field, role);
+    mapping.meaningOf(textsOf(value).at(0) ?? "", field, role);
   const note = (signal: Signal, meaning: string): void => {
     if (mapped(signal) || meaningOfWord(signal.value)) return;
     const text = `An SQL code in "${signal.field}" is read as ${meaning}.`;
     log.apply("outcomes", text, line);
   };
-  for (const [pattern, meaning] of SQL_ERRORS) {
+  const texts = signals.flatMap((signal) =>
+    signal.value === "ok"
+      ? []
+      : textsOf(signal.value).map((text) => ({ signal, text }))
+  );
+  const known = texts.length === 0
+    ? []
+    : errorsIn(mapping.database, /^(commit|end)/i.test(`${f}`));
+  for (const [pattern, meaning] of known) {
     const { type } = meaning;
-    const signal = signals.find(({ value }) => pattern.test(`${value}`));
-    if (signal === undefined) continue;
+    const found = texts.find(({ text }) => pattern.test(text));
+    if (found === undefined) continue;
+    const { signal, text } = found;
     if ((mapped(signal) ?? type) !== type) break;
     if (parts.type === "fail" && type === "info") break;
     note(signal, type);
-    const code = pattern.exec(`${signal.value}`)?.[0] ?? ANY_WORD;
-    const sqlError = { ...meaningIn(mapping.database, meaning), code };
+    const code = pattern.exec(text)?.[0] ?? ANY_WORD;
+    const sqlError = { ...meaning, code };
     return { ...parts, unused, signals, type, sqlError, error: signal.value };
   }
   const translated = signals.map((signal): Signal => {
-    const isSuccess = SUCCESS.test(`${signal.value}`) ||
+    const isSuccess = SUCCESS.test(textsOf(signal.value).join()) ||
       signal.value === 0 && CODE_FIELD.test(fold(signal.field));
     if (!isSuccess || mapped(signal)) return signal;
     note(signal, "ok");

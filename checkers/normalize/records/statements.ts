@@ -32,11 +32,20 @@ import {
   pendingAbort,
   type StatementGroup,
 } from "./sessions.ts";
-import { requireColumns, requireValues } from "./sql_columns.ts";
+import {
+  filledFields,
+  requireColumns,
+  requireErrors,
+  requireValues,
+} from "./sql_columns.ts";
 import { Commits, reportRemainder } from "./sql_errors.ts";
 import { type SqlTransaction, transactionOf } from "./sql_transaction.ts";
 import { accessesData, parseStatement, type Statement } from "./sql_words.ts";
 import { missingInterval } from "./suggestions.ts";
+import { type Decoder } from "./decoder.ts";
+import { readResults } from "./sql_results.ts";
+import { surplusReports } from "../../observations/surplus_rows.ts";
+import { hintOf } from "../../formats/field_names.ts";
 
 /** Operations that are paired and ordered. */
 interface Ordered {
@@ -110,6 +119,7 @@ export function groupStatements(
   statements: Statements,
   field: string,
   log: Assumptions,
+  decoder: Decoder,
 ): Ordered & { readonly statements: readonly Statement[] } {
   const { operations, timeline, mapping, hasProcesses } = statements;
   const all = timeline.events
@@ -118,7 +128,13 @@ export function groupStatements(
     )
     .map(operationOf)
     .map((position) => parseStatement(operations[position], position, mapping));
+  readResults(all, {
+    mapping,
+    log,
+    saw: (field, role) => decoder.saw(field, role),
+  });
   requireValues(all);
+  requireErrors(all);
   const byFirstRow = readTransactions(
     all.filter(({ process }) => process !== NEMESIS),
     statements,
@@ -154,6 +170,13 @@ export function groupStatements(
   };
 }
 
+/** Checks that neither a statement nor an unused field suggests transactions. */
+const isOnlyAutocommit = (all: readonly Statement[]): boolean =>
+  all.every((row) =>
+    (accessesData(row) || row.kind === "setting") &&
+    !filledFields(row.request).some((name) => hintOf(name) === "transaction")
+  );
+
 /** Returns the transactions by their first statements. */
 function readTransactions(
   all: readonly Statement[],
@@ -165,7 +188,7 @@ function readTransactions(
   const hasBegins = all.some(({ kind }) => kind === "begin");
   const logsCommits = all.some(({ kind }) => kind === "commit");
   if (!hasProcesses || !hasBegins || !logsCommits) {
-    const unplaced = all.every(lacksId)
+    const unplaced = all.every(lacksId) && !isOnlyAutocommit(all)
       ? all[0]
       : all.find((row) => row.kind === "begin" && lacksId(row));
     if (unplaced !== undefined) {
@@ -213,7 +236,8 @@ function readTransactions(
     log,
     commits: new Commits(mapping.database),
     times: hasRealTime ? times : undefined,
-    reports: statementReports(all, mapping),
+    reports: statementReports(all),
+    surplus: surplusReports(all, log),
   };
   settleRowCounts({
     transactions: sessions.flat().flatMap((group) =>

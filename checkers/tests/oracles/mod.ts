@@ -15,3 +15,4 @@ export {
   TABLE_LEVELS,
   tableLog,
 } from "./table_database.ts";
+export { DRIVER_LAYOUTS, driverLog } from "./driver_layouts.ts";

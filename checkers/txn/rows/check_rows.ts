@@ -24,7 +24,7 @@ import {
   withTime,
 } from "../register/strong.ts";
 import { type RegisterVersions } from "../register/versions.ts";
-import { type Transactions } from "../transactions.ts";
+import { NIL, type Transactions } from "../transactions.ts";
 import { timingOf } from "../witness/timing.ts";
 import { decideRows, minimize } from "./decide.ts";
 import {
@@ -88,6 +88,25 @@ function passesOf(model: string): Pass[] {
     ...order,
     adapt: (lookup) => isRefused(lookup) ? undefined : lookup,
   }];
+}
+
+/** Finds lookups of one transaction and row that no single state of the row explains. */
+function ownContradiction(lookups: readonly Lookup[]): Lookup[] | undefined {
+  // A transaction's lookups of a row's value precede those of its existence.
+  let first: Lookup | undefined;
+  for (const lookup of lookups) {
+    const { txn, attribute, state, isLoose, missesOwnWrite } = lookup;
+    if (isLoose) continue;
+    if (missesOwnWrite) return [lookup];
+    if (first?.txn !== txn || first.attribute.row !== attribute.row) {
+      first = lookup;
+    }
+    const differs = first.attribute === attribute
+      ? first.state !== state && !(first.isInitial && lookup.isInitial)
+      : first.state === NIL && attribute.impliesValue;
+    if (differs) return [first, lookup];
+  }
+  return undefined;
 }
 
 /** Checks whether the solver decides the reads of null under a model. */
@@ -190,11 +209,9 @@ export class RowCheck {
 
   #decide(pass: Pass, rounds?: number): RowDecision {
     const problem = this.#problemOf(pass);
-    const internal = problem.lookups.find(({ missesOwnWrite, isLoose }) =>
-      missesOwnWrite && !isLoose
-    );
-    return internal
-      ? { valid: false, refutation: { lookups: [internal], txns: [] } }
+    const lookups = ownContradiction(problem.lookups);
+    return lookups
+      ? { valid: false, refutation: { lookups, txns: [] } }
       : decideRows(problem, rounds);
   }
 

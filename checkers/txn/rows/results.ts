@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, capital } from "@glomers/common";
+import { canonicalJson, capital, counted } from "@glomers/common";
 import { describedDraft, operationsIn } from "../../findings/build.ts";
 import { type Step } from "../../findings/finding.ts";
 import { microOperationsOf } from "../../findings/micro_operations.ts";
@@ -31,6 +31,7 @@ const MAX_OBSERVATIONS = 5;
 
 /** Statements that no order of their transactions explains. */
 export interface Unexplained {
+  readonly headline?: Sentence;
   /** The indices of the transactions, beginning with the most important. */
   readonly operations: readonly number[];
   /** The keys that matter. @default those that the transactions share */
@@ -115,6 +116,27 @@ export function refutedResult(
   });
 }
 
+/** Reports a statement that found more rows than were created in an empty table. */
+export function surplusResult(
+  { history, invocations }: Transactions,
+  model: string,
+): CheckResult | undefined {
+  for (const invocation of invocations) {
+    for (const { f, key, surplus } of observationsOf(invocation)) {
+      if (surplus === undefined) continue;
+      return unexplainedResult(history, model, {
+        headline: say`The ${f} by ${who(invocation)} found ${
+          counted(surplus.found, "row")
+        } for ${nameOf(key)}, but the log creates ${surplus.created}`,
+        operations: [invocation.index],
+        keys: [key],
+        remarks: [say`The table started empty, as --initial null states.`],
+      });
+    }
+  }
+  return undefined;
+}
+
 export function unexplainedResult(
   history: History,
   model: string,
@@ -136,7 +158,7 @@ export function unexplainedResult(
   }`;
   const omitted = all.length - MAX_STEPS;
   const finding = describedDraft(type, {
-    headline: headlineOf(unexplained),
+    headline: unexplained.headline ?? headlineOf(unexplained),
     steps,
     remarks: omitted > 0
       ? [...remarks, say`The timeline omits ${omitted} of the transactions.`]
@@ -210,8 +232,9 @@ function stepOf(
   return { ...step, text: say`${accesses} Its ${and(clauses)}.` };
 }
 
-function describe({ f, key, seen, isRefused }: Observation): Sentence {
+function describe({ f, key, seen, isRefused, surplus }: Observation): Sentence {
   const write = say`${f === "w" ? "write" : f} of ${nameOf(key)}`;
+  if (surplus) return say`${write} found ${counted(surplus.found, "row")}`;
   if (seen !== undefined) return say`${write} found ${describeSeen(seen)}`;
   if (isRefused) return say`${write} changed nothing`;
   return say`${write} ${f === "insert" ? "created" : "needs"} the row`;

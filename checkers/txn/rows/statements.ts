@@ -13,6 +13,7 @@ import {
   type Seen,
 } from "../../observations/observation.ts";
 import { NIL, type Transactions } from "../transactions.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 /** A read, a write or a refused write of a transaction that may have committed. */
 export interface RowStatement {
@@ -45,6 +46,7 @@ export function rowsOf(txns: Transactions, hasRealTime: boolean): Row[] {
   const numbered = txns.keys.map(newRow);
   const rows = new Map(numbered.map((row) => [canonicalJson(row.key), row]));
   for (const [txn, invocation] of invocations.entries()) {
+    checkpoint();
     if (status[txn] === Status.fail) continue;
     const observations = observationsOf(invocation);
     let next = 0;

@@ -10,6 +10,7 @@ import { type RegisterVersions } from "../register/versions.ts";
 import { NIL } from "../transactions.ts";
 import { type Row, rowsOf, type RowStatement } from "./statements.ts";
 import { type TxnOptions } from "../result.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 /** The states of a row's existence. The states of its value are versions. */
 const ABSENT = 0;
@@ -30,6 +31,8 @@ export interface Attribute {
   readonly row: number;
   /** The state in which each transaction that writes the attribute leaves it. */
   readonly states: ReadonlyMap<number, number>;
+  /** Whether this is the existence of a row whose value is never NULL. */
+  readonly impliesValue: boolean;
   /** The inverse of `states`, in order of invocation. */
   readonly writers: ReadonlyMap<number, readonly number[]>;
 }
@@ -72,13 +75,21 @@ export function tableOf(
       foundBy: (
         statement: RowStatement,
       ) => Pick<Lookup, "state" | "isInitial"> | undefined,
+      impliesValue = false,
     ): void => {
       const states = new Map<number, number>();
       const writers = new Map<number, number[]>();
-      const attribute = { id: attributes.length, row, states, writers };
+      const attribute = {
+        id: attributes.length,
+        row,
+        states,
+        writers,
+        impliesValue,
+      };
       attributes.push(attribute);
       const lastWriters = new Map<number, number>();
       for (const statement of statements) {
+        checkpoint();
         const { txn } = statement;
         const found = txns.status[txn] === Status.ok && foundBy(statement);
         if (found && found.state !== states.get(txn)) {
@@ -135,6 +146,10 @@ export function tableOf(
       ({ effect }) => effect && (effect === "deletes" ? ABSENT : PRESENT),
       ({ seen }) =>
         seen === "present" ? { state: PRESENT, isInitial } : undefined,
+      !isInitial &&
+        statements.every(({ written, effect }) =>
+          written !== NIL || effect === "deletes"
+        ),
     );
   }
   lookups.sort((a, b) => a.txn - b.txn);

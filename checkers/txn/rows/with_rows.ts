@@ -20,6 +20,7 @@ import { isSolvable, RowCheck } from "./check_rows.ts";
 import { type Start, tableOf } from "./table.ts";
 import { type CheckResult } from "../../result.ts";
 import { implies } from "../../dependencies/consistency_models.ts";
+import { surplusResult } from "./results.ts";
 
 /** The models whose proof settles a weaker one that has no decision procedure. */
 const DECIDED_MODELS = [
@@ -49,6 +50,8 @@ export function withRows(
     if (!mayLackRows(txns, start)) {
       return check(txns, model, recheck);
     }
+    const surplus = start.hasNoRows && surplusResult(txns, model);
+    if (surplus) return { result: surplus, counts: new Map() };
     const versions = new RegisterVersions(txns, canBeInitial);
     const anomalies = new Anomalies(txns.history);
     checkRegisters(versions, anomalies, false);

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { HistoryError } from "@glomers/checkers/encoding";
 import { type Contents } from "@glomers/checkers/files";
 import {
   type Checker,
@@ -31,7 +30,7 @@ export async function chooseModel(
   const checker = await findModel(source, contents, notes);
   if (checker !== undefined) return checker;
   return source.explaining(() => {
-    throw new HistoryError(whyNoModel(contents));
+    throw whyNoModel(contents);
   });
 }
 

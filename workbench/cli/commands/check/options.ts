@@ -165,6 +165,8 @@ export interface CheckCommandOptions extends ReportOptions {
    * The histories to check, given as file paths, folder paths or `-` for stdin.
    */
   readonly names: readonly string[];
+  /** The whole command line, without the name of the command. */
+  readonly args: readonly string[];
   /** The model to check against, or undefined to infer it from the history. */
   readonly checker: Checker | undefined;
   /** The time limit for each history in seconds, or 0 for none. */
@@ -260,6 +262,7 @@ export async function parseCheckOptions(
   if (checker !== undefined) refuseForeignFlags(given, checker);
   return {
     names: given.words,
+    args,
     checker,
     format,
     map: database === undefined ? map : [...map, `database=${database}`],

@@ -18,6 +18,7 @@ import {
   type ModelOptions,
   prepareContents,
   type Prepared,
+  watchCheckpoints,
   withTimeLimit,
 } from "@glomers/checkers/pipeline";
 import { type TestResult } from "@glomers/cluster";
@@ -26,7 +27,7 @@ import { sameJson } from "@glomers/common";
 import { camel, list } from "@glomers/flags";
 import { pollActivity, showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
-import { collectGarbageIfLong } from "./collect_garbage.ts";
+import { collectGarbageIfLong, requireMemory } from "./memory.ts";
 import { type CheckCommandOptions } from "./options.ts";
 import { nameOf, readSource, type Source } from "./source.ts";
 import { type HistoryVerdict, verdictOn } from "./verdict.ts";
@@ -62,9 +63,10 @@ export async function check(
   paths: readonly string[],
   options: CheckCommandOptions,
 ): Promise<Checked> {
+  watchCheckpoints(requireMemory);
   const [source, prepared, required] = await readAndPrepare(paths, options);
   const { checker, history, options: own, routineNotes } = prepared;
-  await collectGarbageIfLong(history);
+  collectGarbageIfLong(history);
   const result = withTimeLimit(
     { seconds: options.timeLimit, elapsed: startClock() },
     () => source.explaining(() => checkPrepared(prepared)),

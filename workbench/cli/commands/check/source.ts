@@ -62,6 +62,8 @@ export interface Source {
 export interface SourceOptions extends Omit<ParseOptions, "converter"> {
   /** The path of a converter. */
   readonly convert?: string | undefined;
+  /** The command line, which a refusal repeats with the entries that it proposes. */
+  readonly args?: readonly string[];
 }
 
 /**
@@ -216,7 +218,7 @@ export async function parsing<T>(
 
 function explainerOf(
   paths: readonly string[],
-  { format, convert, isVerbatim }: SourceOptions,
+  { format, convert, isVerbatim, args }: SourceOptions,
   parts: readonly FilePart[] | undefined,
 ): Explainer {
   const starterArguments = [
@@ -238,7 +240,15 @@ function explainerOf(
       const problem = parts === undefined
         ? `${nameOf(paths)}: ${error.message}`
         : withFileLines(error.message, parts);
-      throw new RunError(isVerbatim ? problem : `${problem}\n\n${wayOut()}`);
+      if (isVerbatim) throw new RunError(problem);
+      const flags = error.suggestions.flatMap((entry) => ["--map", entry]);
+      const command = args && flags.length > 0 &&
+        `The whole command is then:\n  ${calledAs("check")} ${
+          quoted([...args, ...flags])
+        }`;
+      throw new RunError(
+        [problem, command, wayOut()].filter(Boolean).join("\n\n"),
+      );
     }
   };
 }

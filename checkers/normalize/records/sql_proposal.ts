@@ -1,0 +1,194 @@
+/**
+ * Proposes roles for all the unrecognized columns of a SQL log at once, judging
+ * by the statements that fill them. The user decides whether to apply them.
+ *
+ * @module
+ */
+import {
+  fold,
+  hintOf,
+  reportRoleOfName,
+  roleOfName,
+} from "../../formats/field_names.ts";
+import { type EventFields } from "../../formats/format.ts";
+import { type Mapping } from "../mapping.ts";
+import { isBlank, isCollection, isScalar, looseText } from "../values.ts";
+import { isErrorCell } from "./sql_columns.ts";
+import { hasParameter, ROWS_FIELD } from "./sql_results.ts";
+import { CODE_FIELD } from "./sql_words.ts";
+import { meaningOfWord } from "../outcome_words.ts";
+
+/** The entry for a log without a column of transaction IDs. */
+export const NO_IDS = "transaction=none";
+
+const ACCESS = /^(select([ _]for[ _]\w+)?|insert|update|upsert|delete)$/i;
+const CONTROL = /^(begin|start|commit|rollback|savepoint|release)/i;
+
+/** Returns the scalars in a cell, which may be a row or the text of one. */
+const leavesOf = (cell: unknown): string[] =>
+  isCollection(cell)
+    ? Object.values(cell).flatMap(leavesOf)
+    : isBlank(cell)
+    ? []
+    : [looseText(cell), ...looseText(cell).match(/(?<=[(['" ])[\w-]+/g) ?? []];
+
+/** Returns the `--map` entries that a log of statements seems to lack, or none for another file. */
+export function proposeEntries(
+  records: readonly EventFields[],
+  mapping: Mapping,
+): string[] {
+  const columns = [
+    ...new Set(records.flatMap((record) => Object.keys(record ?? {}))),
+  ];
+  const matching = (name: string, pattern: RegExp): EventFields[] =>
+    records.filter((record) =>
+      typeof record?.[name] === "string" && pattern.test(record[name])
+    );
+  const verb = best(columns, (name) => matching(name, ACCESS).length);
+  if (verb === undefined) return [];
+  const [accesses, reads, writes, controls] = [
+    ACCESS,
+    /^select/i,
+    /^(insert|update|upsert)/i,
+    /^(begin|commit)$/i,
+  ].map((pattern) => matching(verb, pattern));
+  if (
+    reads.length === 0 ||
+    accesses.length + matching(verb, CONTROL).length < records.length / 2
+  ) return [];
+
+  const roleOf = (name: string): string | undefined =>
+    mapping.roleOf(name) ?? roleOfName(name) ?? reportRoleOfName(name);
+  const cells = (rows: readonly EventFields[], name: string): unknown[] =>
+    rows.map((row) => row[name]).filter((cell) => !isBlank(cell));
+  const distinct = (rows: readonly EventFields[], name: string): number =>
+    new Set(cells(rows, name).map(looseText)).size;
+  const isOnlyData = (name: string): boolean =>
+    cells(controls, name).flatMap(leavesOf).length === 0;
+  const free = new Set(
+    columns.filter((name) =>
+      roleOf(name) === undefined && !CODE_FIELD.test(fold(name))
+    ),
+  );
+  const entries: string[] = [];
+  /** Returns the column that has a role in some rows, or else proposes the best one. */
+  function assign(
+    roles: readonly string[],
+    rows: readonly EventFields[],
+    score: (name: string) => number | boolean,
+  ): string | undefined {
+    const known = columns.find((name) =>
+      roles.includes(roleOf(name)!) && cells(rows, name).length > 0
+    );
+    const name = known ?? best([...free], score);
+    if (name !== undefined && free.delete(name)) {
+      entries.push(`${roles[0]}=${name}`);
+    }
+    return name;
+  }
+
+  if (free.delete(verb)) entries.push(`f=${verb}`);
+  const isId = (name: string): boolean =>
+    hintOf(name) === "transaction" ||
+    /^(tx|trx|xact|trans)/i.test(name) &&
+      distinct(records, name) > controls.length / 20;
+  if (
+    mapping.transactionField === undefined && !assign(["transaction"], [], isId)
+  ) entries.push(NO_IDS);
+  assign(
+    ["process"],
+    records,
+    (name) =>
+      /conn|sess|client|thread|worker|pid|backend/i.test(name) &&
+      cells(records, name).length === records.length,
+  );
+  for (const name of free) {
+    if (cells(records, name).some((cell) => isErrorCell(name, cell))) {
+      assign(["error"], [], (other) => other === name);
+    }
+  }
+  const key = assign(["key"], accesses, (name) => {
+    const keys = cells(accesses, name).filter((cell) =>
+      isScalar(cell) && !/\s/.test(looseText(cell))
+    );
+    const count = distinct(accesses, name);
+    if (
+      keys.length < accesses.length || count === keys.length ||
+      !isOnlyData(name)
+    ) return 0;
+    return count + (/key|id$|pk|acc/i.test(name) ? keys.length : 0);
+  }) ?? "";
+  // Bound parameters and a logger's label may have the names of other roles.
+  const isParameters = (name: string): boolean =>
+    /^(value|input)$/.test(roleOf(name) ?? "") &&
+    accesses.every((row) => hasParameter(row[name], row[key]));
+  const isLabel = (name: string): boolean =>
+    roleOf(name) === "type" && distinct(records, name) === 1 &&
+    meaningOfWord(records[0][name]) === undefined;
+  const misnamed = columns.filter((name) =>
+    isParameters(name) || isLabel(name)
+  );
+  for (const name of misnamed) {
+    entries.push(`ignore=${name}`);
+    columns.splice(columns.indexOf(name), 1);
+  }
+  /** Counts the values of one column that a read of their key has in another. */
+  function echoes(written: string, returned: string): number {
+    const versions = (
+      rows: readonly EventFields[],
+      name: string,
+    ): Set<string> =>
+      new Set(
+        rows.flatMap((row) =>
+          leavesOf(row[name]).map((leaf) => `${looseText(row[key])} ${leaf}`)
+        ),
+      );
+    return versions(writes, written).intersection(versions(reads, returned))
+      .size;
+  }
+  const value = assign(
+    ["value"],
+    writes,
+    (name) =>
+      isOnlyData(name) && cells(writes, name).every((cell) =>
+        isScalar(cell) && !/^(insert|update) /i.test(looseText(cell))
+      ) &&
+      columns.some((other) =>
+        echoes(name, other) > 0
+      ) && distinct(writes, name),
+  ) ??
+    columns.find((name) => roleOf(name) === "to" || roleOf(name) === "input") ??
+    "";
+  // Without the values, ignoring their column would only hide the problem.
+  if (value === "" && misnamed.length > 0) return [];
+  if (roleOf(value) === "to") entries.push(`value=${value}`);
+  const hasResults = columns.some((name) =>
+    (name === value || ROWS_FIELD.test(fold(name))) && echoes(value, name) > 0
+  );
+  if (!hasResults) {
+    assign(
+      ["output", "end-or-output", "value"],
+      reads,
+      (name) => isOnlyData(name) && echoes(value, name),
+    );
+  }
+  assign(
+    ["rows"],
+    writes,
+    (name) =>
+      /^(n|rc|cnt)$|row|count|affect|chang/i.test(name) &&
+      cells(writes, name).map(looseText).includes("1") &&
+      cells(writes, name).every((cell) => /^(-1|[012])$/.test(looseText(cell))),
+  );
+  return entries;
+}
+
+/** Returns the first name with the highest score, unless that is 0. */
+function best(
+  names: readonly string[],
+  score: (name: string) => number | boolean,
+): string | undefined {
+  const scores = names.map((name) => Number(score(name)));
+  const highest = Math.max(0, ...scores);
+  return highest > 0 ? names[scores.indexOf(highest)] : undefined;
+}

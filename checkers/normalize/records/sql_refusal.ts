@@ -1,0 +1,94 @@
+/**
+ * Completes a proposal for the columns of a SQL log by trying it on a sample.
+ *
+ * @module
+ */
+import { HistoryError } from "../../formats/format.ts";
+import { type Records } from "../../formats/read.ts";
+import { type Reading, ReadingsError } from "../advice.ts";
+import { type Mapping, MappingError } from "../mapping.ts";
+import { proposeEntries } from "./sql_proposal.ts";
+import { type Statement } from "./sql_words.ts";
+
+interface Interpreted {
+  readonly statements?: readonly Statement[];
+}
+
+/** The number of records on which a proposal is tested. */
+export const SAMPLE_SIZE = 5000;
+
+/**
+ * Returns one error with all the entries that a log of statements lacks, unless
+ * they would not resolve the original error.
+ */
+export function testedProposal(
+  file: Records,
+  mapping: Mapping,
+  interpret: (sample: Records, entries: Reading) => Interpreted,
+  original?: HistoryError,
+): HistoryError | undefined {
+  const [records, lines] = [
+    file.records.slice(0, SAMPLE_SIZE),
+    file.lines.slice(0, SAMPLE_SIZE),
+  ];
+  if ((original?.line ?? 0) > (lines.at(-1) ?? 0)) return undefined;
+  const entries = proposeEntries(records, mapping);
+  if (entries.length === 0) return undefined;
+  const attempt = (more: Reading): Interpreted | HistoryError => {
+    try {
+      return interpret(
+        { ...file, records, lines },
+        [...entries, ...more],
+      );
+    } catch (error) {
+      if (error instanceof HistoryError) return error;
+      throw error;
+    }
+  };
+  let remaining: HistoryError | undefined;
+  for (
+    let outcome;
+    !remaining && (outcome = attempt([])) instanceof HistoryError;
+  ) {
+    const further = answerTo(outcome, attempt).filter((entry) =>
+      !entries.includes(entry)
+    );
+    if (further.length === 0) remaining = outcome;
+    entries.push(...further);
+  }
+  if (
+    remaining && !remaining.needsMapping && remaining.fault === original?.fault
+  ) return undefined;
+  return new MappingError(
+    "the records are SQL statements, but not all of their columns are recognized",
+    original?.line,
+    entries,
+    "If this reading is right",
+    remaining && `(this problem then remains: ${remaining.message})`,
+  );
+}
+
+/** Returns the entries that resolve an error, if the log shows which they are. */
+function answerTo(
+  error: HistoryError,
+  attempt: (entries: Reading) => Interpreted | HistoryError,
+): Reading {
+  if (!(error instanceof ReadingsError)) return error.suggestions;
+  const { readings } = error;
+  if (readings.length === 1) return readings[0];
+  // A timestamp may be a start or an end, but a session's statements never overlap.
+  const fitting = readings.filter((reading) => {
+    const outcome = attempt(reading);
+    return outcome instanceof HistoryError
+      ? outcome.needsMapping
+      : outcome.statements?.every(({ irregularEnd }) =>
+        irregularEnd !== "overlapping"
+      );
+  });
+  if (fitting.length === 1) return fitting[0];
+  // Without its durations, a log is checked without real time, which a note says.
+  const duration = readings.flat().find((entry) =>
+    entry.startsWith("duration=")
+  );
+  return duration ? [duration.replace("duration", "ignore")] : [];
+}

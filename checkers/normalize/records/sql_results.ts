@@ -1,0 +1,353 @@
+/**
+ * Reads the value and the count of rows of each SQL statement. A driver returns
+ * no row, a row or a list of rows, and a row is a tuple or an object. A cell
+ * that is not understood makes the log unreadable.
+ *
+ * @module
+ */
+// cspell:ignore recordset
+import { parsePython } from "../../formats/csv/python.ts";
+import { fold, nameInPath } from "../../formats/field_names.ts";
+import { HistoryError, show } from "../../formats/format.ts";
+import {
+  cellsIn,
+  COMMAND_TAG,
+  countIn,
+  type ReportedField,
+} from "../../observations/reports.ts";
+import { ReadingsError } from "../advice.ts";
+import { type Assumptions } from "../assumptions.ts";
+import { type Mapping, MappingError, UnmappedError } from "../mapping.ts";
+import {
+  isBlank,
+  isCollection,
+  isNothing,
+  isZeroValue,
+  looseText,
+} from "../values.ts";
+import { fieldOf, unusedOf } from "./parts.ts";
+import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
+
+/** The names under which drivers return rows. */
+export const ROWS_FIELD = /^(rows?|records?|recordset)$/;
+const APPEND = /^(append|a|push)$/i;
+/** The beginning of a row that was logged as text, such as `(10,)` or `Row(v=10)`. */
+const PRINTED_ROW = /^(\w*\(|[[{<])/;
+/** The counts with which drivers say that they do not know. */
+const NO_COUNT = /^(-1|-|n\/?a|nan|none|null|undefined)$/i;
+
+type Layout = "value" | "row" | "rows";
+type Row = [column: string, cell: unknown][];
+
+/** The cell that holds the result of a read. */
+interface Result {
+  readonly read: Statement;
+  readonly field: string;
+  readonly cell: unknown;
+}
+
+interface Context {
+  readonly mapping: Mapping;
+  readonly log: Assumptions;
+  /** Records that a field has a role. */
+  saw(field: string, role: string): void;
+}
+
+/** Sets the `value`, `count` and `cells` of a log's statements. */
+export function readResults(all: readonly Statement[], context: Context): void {
+  const writes = all.filter(({ kind }) => kind === "write");
+  for (const write of writes) {
+    const { request, response } = write;
+    write.value = request.value ?? request.input ?? response?.value ?? null;
+  }
+  readCounts(all.filter(isSuccessfulAccess), context);
+  const reads = all.filter(({ kind, request }) =>
+    kind === "read" && !isNothing(request.key)
+  );
+  const results = resultsOf(reads, context);
+  const written = new WrittenValues(writes);
+  refuseParameters(writes, reads);
+  const layoutOf = written.areCollections
+    ? layoutByValues(results, written)
+    : layoutByShape;
+  const rows = new Map<Result, Row>();
+  for (const result of results) {
+    const { read } = result;
+    const cell = read.outcome === "ok" ? parsed(result, written) : result.cell;
+    const layout = read.outcome === "ok" ? layoutOf(cell) : "value";
+    if (layout === "value") {
+      read.value = cell;
+      continue;
+    }
+    const found = rowsIn(cell, layout);
+    if (layout === "rows") read.count = Math.max(found.length, read.count ?? 0);
+    if (found.length > 0) rows.set(result, found[0]);
+  }
+  readRows(rows, written, context);
+}
+
+/** Checks whether a cell is a list of bound parameters that includes the key. */
+export const hasParameter = (cell: unknown, key: unknown): boolean =>
+  Array.isArray(cell) && cell.includes(key);
+
+/** Rejects a log whose "values" are parameters, as a SELECT that has only its key shows. */
+function refuseParameters(
+  writes: readonly Statement[],
+  reads: readonly Statement[],
+): void {
+  const write = writes.find(({ value }) => Array.isArray(value));
+  const echoesKey = (
+    { request: { key, value, input } }: Statement,
+  ): boolean => {
+    const cells = [value ?? input].flat();
+    return cells.length === 1 && hasParameter(cells, key);
+  };
+  if (
+    !write || !hasParameter(write.value, write.request.key) ||
+    reads.length === 0 || !reads.every(echoesKey)
+  ) return;
+  throw new UnmappedError(
+    `the value ${
+      show(write.value)
+    } seems to be the statement's parameters. Record the written value in a field of its own`,
+    write.line,
+  );
+}
+
+function readCounts(
+  accesses: readonly Statement[],
+  { mapping }: Context,
+): void {
+  const writes = accesses.filter(({ kind }) => kind === "write");
+  // A result of 1 may also be an acknowledgment, or the value that was written.
+  const outputs = new Set(
+    writes.map(({ response }) => looseText(response?.output ?? 0)),
+  );
+  const returnsCounts = outputs.size === 2 &&
+    writes.some(({ value, response }) =>
+      looseText(response?.output) === "1" && value !== 1
+    );
+  for (const row of accesses) {
+    const { kind, request, response } = row;
+    const output = response?.names?.output ?? "output";
+    const unused = unusedOf(request, response);
+    const isReply = kind === "write"
+      ? response?.output !== undefined
+      : isTag(response?.output);
+    const fields = isReply ? { ...unused, [output]: response?.output } : unused;
+    const cells = cellsIn(fields, mapping);
+    row.count = cells.rows && countOf(cells.rows, row);
+    for (const field in row.count === undefined ? fields : undefined) {
+      const cell = { field, value: fields?.[field], isMapped: false };
+      const isCount = isTag(cell.value) ||
+        field === output && returnsCounts &&
+          /^[01]$/.test(looseText(cell.value));
+      if (!isCount || field === cells.previous?.field) continue;
+      cells.rows = cell;
+      row.count = countIn(cell);
+      break;
+    }
+    if (kind === "write") row.cells = cells;
+  }
+}
+
+const isTag = (cell: unknown): boolean =>
+  typeof cell === "string" && COMMAND_TAG.test(cell);
+
+/** @throws {HistoryError} unless the cell has a count, rows or nothing */
+function countOf(
+  cell: ReportedField,
+  { responseLine }: Statement,
+): number | undefined {
+  const { field, value } = cell;
+  const count = countIn(cell);
+  if (
+    count !== undefined || isBlank(value) || holdsRows(field, value) ||
+    NO_COUNT.test(looseText(value))
+  ) return count;
+  throw new MappingError(
+    `${show(value)} in "${field}" is not a count of rows`,
+    responseLine,
+    [`ignore=${field}`],
+    "To check the log without these counts",
+  );
+}
+
+const holdsRows = (field: string, cell: unknown): boolean =>
+  (isCollection(cell) || typeof cell === "string" && PRINTED_ROW.test(cell)) &&
+  ROWS_FIELD.test(fold(nameInPath(field)));
+
+/** Prefers the values that a recorder has extracted to the driver's rows. */
+function resultsOf(
+  reads: readonly Statement[],
+  { saw, log }: Context,
+): Result[] {
+  const results = reads.map((read): Result => {
+    const { response = {} } = read;
+    const role = isNothing(response.output) || isTag(response.output)
+      ? "value"
+      : "output";
+    return {
+      read,
+      field: fieldOf(response, role),
+      cell: response[role] ?? null,
+    };
+  });
+  if (results.some(({ cell }) => !isZeroValue(cell))) return results;
+  const [field] = reads.values().flatMap(({ response: { unused = {} } = {} }) =>
+    Object.keys(unused).filter((name) => holdsRows(name, unused[name]))
+  );
+  if (field === undefined) return results;
+  log.apply(
+    "results",
+    `"${field}" is read as the rows that a statement returned.`,
+  );
+  saw(field, "rows");
+  return reads.map((read) => ({
+    read,
+    field,
+    cell: read.response?.unused?.[field] ?? null,
+  }));
+}
+
+/** The values of a log's writes, by which a result is recognized. */
+class WrittenValues {
+  /** Whether a value itself may be a list or an object. */
+  readonly areCollections: boolean;
+  readonly #areAppended: boolean;
+  #resembleRows: boolean | undefined;
+  #byText: Map<string, unknown> | undefined;
+
+  constructor(private readonly writes: readonly Statement[]) {
+    this.#areAppended = writes.some(({ f }) => APPEND.test(f));
+    this.areCollections = this.#areAppended ||
+      writes.some(({ value }) => isCollection(value));
+  }
+
+  /** Returns the written value that a cell stands for, if any. */
+  find(cell: unknown): unknown {
+    if (isNothing(cell)) return undefined;
+    this.#byText ??= new Map(
+      this.writes.map(({ value }) => [looseText(value), value]),
+    );
+    if (!this.#areAppended) {
+      return this.#byText.get(looseText(cell)) ?? undefined;
+    }
+    return Array.isArray(cell) && this.#byText.has(looseText(cell.at(-1)))
+      ? cell
+      : undefined;
+  }
+
+  readonly has = (cell: unknown): boolean => this.find(cell) !== undefined;
+
+  /** Checks whether any value is text that looks like a row. */
+  get resembleRows(): boolean {
+    return this.#resembleRows ??= this.writes.some(({ value }) =>
+      typeof value === "string" && PRINTED_ROW.test(value)
+    );
+  }
+}
+
+/** Parses a result that was logged with `repr` or `JSON.stringify`. */
+function parsed(
+  { read, field, cell }: Result,
+  written: WrittenValues,
+): unknown {
+  if (typeof cell !== "string" || cell !== "None" && !PRINTED_ROW.test(cell)) {
+    return cell;
+  }
+  if (written.resembleRows || written.has(cell)) return cell;
+  try {
+    return parsePython(cell, read.responseLine);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    throw new HistoryError(
+      `${
+        show(cell)
+      } in "${field}" is neither a written value nor a row in JSON or as a Python literal`,
+      read.responseLine,
+    );
+  }
+}
+
+function layoutByShape(cell: unknown): Layout {
+  if (!isCollection(cell)) return "value";
+  return Array.isArray(cell) && cell.every(isCollection) ? "rows" : "row";
+}
+
+/** Returns the plainest layout under which some read returned a written value. */
+function layoutByValues(
+  results: readonly Result[],
+  written: WrittenValues,
+): (cell: unknown) => Layout {
+  const fits = (layout: Layout): boolean =>
+    results.some(({ cell }) =>
+      layout === "value"
+        ? written.has(cell)
+        : rowsIn(cell, layout).flat().some(([, value]) => written.has(value))
+    );
+  const layout = (["value", "row", "rows"] as const).find(fits) ??
+    (results.some(({ field, cell }) => holdsRows(field, cell))
+      ? "rows"
+      : "value");
+  return (cell) => isCollection(cell) ? layout : "value";
+}
+
+function rowsIn(cell: unknown, layout: "row" | "rows"): Row[] {
+  if (isZeroValue(cell)) return [];
+  const rows = layout === "rows" && Array.isArray(cell) ? cell : [cell];
+  return rows.map((row) => Object.entries(isCollection(row) ? row : [row]));
+}
+
+/** Takes each value from the column that is mapped, or else the only one besides the key. */
+function readRows(
+  rows: ReadonlyMap<Result, Row>,
+  written: WrittenValues,
+  { mapping, log }: Context,
+): void {
+  const notKeys = new Set<string>();
+  for (const [{ read }, row] of rows) {
+    const key = looseText(read.request.key);
+    for (const [name, cell] of row) {
+      if (looseText(cell) !== key) notKeys.add(name);
+    }
+  }
+  for (const [{ read, field }, row] of rows) {
+    const mapped = row.filter(([name]) =>
+      /^(output|value)$/.test(mapping.roleOf(`${field}.${name}`) ?? "")
+    );
+    const others = row.filter(([name]) => notKeys.has(name));
+    const columns = [mapped, others, row.slice(-1)].find(({ length }) =>
+      length > 0
+    ) ?? [];
+    const [[, cell] = []] = columns;
+    if (columns.length > 1) {
+      const unwritten = new Set(
+        rows.values().flatMap((row) => row).filter(([, cell]) =>
+          !written.has(cell) && cell !== null
+        ).map(([name]) => name),
+      );
+      const fitting = columns.filter(([name]) => !unwritten.has(name));
+      throw new ReadingsError(
+        `the row in "${field}" has several columns that could be its value`,
+        read.responseLine,
+        (fitting.length > 0 ? fitting : columns).map((
+          [name],
+        ) => [`output=${field}.${name}`]),
+        fitting.length === 1,
+      );
+    }
+    if (cell === undefined || isCollection(cell) && !written.areCollections) {
+      throw new HistoryError(
+        `"${field}" is neither a value, a row nor a list of rows`,
+        read.responseLine,
+      );
+    }
+    log.apply(
+      "results",
+      `A row in "${field}" is read as the value that it holds.`,
+    );
+    // Some drivers return a BIGINT as text.
+    read.value = written.find(cell) ?? cell;
+  }
+}

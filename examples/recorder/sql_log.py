@@ -1,0 +1,67 @@
+"""Records concurrent transactions through Python's DB-API, for `check`.
+
+Usage: python3 sql_log.py LOG.jsonl
+For another database, change the driver, `connect` and the placeholders.
+"""
+
+import itertools
+import json
+import random
+import sqlite3
+import sys
+import tempfile
+import threading
+import time
+
+SQL = {
+    "SELECT": "SELECT value FROM kv WHERE id = :key",
+    "INSERT": "INSERT INTO kv VALUES (:key, :value) ON CONFLICT DO NOTHING",
+    "UPDATE": "UPDATE kv SET value = :value WHERE id = :key",
+    "DELETE": "DELETE FROM kv WHERE id = :key",
+}
+folder = tempfile.TemporaryDirectory()
+numbers = itertools.count(1)  # No value may be written twice.
+records = []
+
+
+def connect():
+    # In autocommit mode, the driver sends no statement that the log would miss.
+    return sqlite3.connect(f"{folder.name}/test.db", isolation_level=None)
+
+
+def execute(cursor, transaction, op, key=None):
+    """Runs and records one statement, and returns whether it succeeded."""
+    value = next(numbers) if op in ("INSERT", "UPDATE") else None
+    record = {**transaction, "op": op, "key": key, "value": value}
+    record["start_ns"] = time.monotonic_ns()
+    try:
+        cursor.execute(SQL.get(op, op), record)
+        record["rowcount"] = cursor.rowcount
+        if op == "SELECT":
+            record["rows"] = cursor.fetchall()
+    except sqlite3.Error as error:
+        record["error"] = str(error)
+    record["end_ns"] = time.monotonic_ns()
+    records.append(record)
+    return "error" not in record
+
+
+def client(session):
+    cursor = connect().cursor()
+    for _ in range(50):
+        transaction = {"session": session, "txn_id": next(numbers)}
+        steps = [(random.choice(list(SQL)), random.randrange(5)) for _ in range(3)]
+        for step in [("BEGIN",), *steps, ("COMMIT",)]:
+            if not execute(cursor, transaction, *step):
+                execute(cursor, transaction, "ROLLBACK")
+                break
+
+
+connect().execute("CREATE TABLE kv (id INTEGER PRIMARY KEY, value INTEGER)")
+threads = [threading.Thread(target=client, args=[session]) for session in range(3)]
+for thread in threads:
+    thread.start()
+for thread in threads:
+    thread.join()
+with open(sys.argv[1], "w") as log:
+    log.writelines(json.dumps(record) + "\n" for record in records)

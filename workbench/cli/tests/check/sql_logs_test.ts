@@ -1,0 +1,60 @@
+/** Tests `check` on logs of SQL statements, as a process. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { needs } from "@glomers/test-support";
+import {
+  denoEnvironment,
+  folderWith,
+  RUN_SH,
+} from "@glomers/test-support/system";
+
+function shell(
+  line: string,
+  cwd: string,
+): { status: number | null; text: string } {
+  const env = { ...Deno.env.toObject(), ...denoEnvironment() };
+  const { status, stdout, stderr } = spawnSync("sh", ["-c", line], {
+    cwd,
+    env,
+    encoding: "utf8",
+  });
+  return { status, text: stdout + stderr };
+}
+
+const CHECK = `"${RUN_SH}" check --database sqlite --initial null --no-report`;
+
+Deno.test(
+  "check: the example's live log is valid by the command of one refusal",
+  needs("slow", "python3"),
+  () => {
+    using folder = folderWith({});
+    const record =
+      `python3 "${INSTALLATION}examples/recorder/sql_log.py" log.jsonl`;
+    const refusal = shell(`${record} && ${CHECK} log.jsonl`, folder.path).text;
+    const [command] = /^ .*--map transaction=txn_id$/m.exec(refusal) ??
+      assert.fail(refusal);
+    const { status, text } = shell(command, folder.path);
+    assert.equal(status, 0, text);
+  },
+);
+
+Deno.test(
+  "check: a log that exceeds the memory gets advice",
+  needs("slow"),
+  () => {
+    const rows = Array.from(
+      { length: 600_000 },
+      (_, i) => `1,INSERT,${i},${i},${i},${i}\n`,
+    );
+    using folder = folderWith({
+      "log.csv": `session,op,key,value,start,end\n${rows.join("")}`,
+    });
+    const { status, text } = shell(
+      `DENO_V8_FLAGS=--max-old-space-size=200 ${CHECK} log.csv --map transaction=none`,
+      folder.path,
+    );
+    assert.equal(status, 2, text);
+    assert.match(text, /too long for the 0.2 GB.*max-old-space-size/);
+  },
+);
