@@ -17,6 +17,8 @@ import {
 import { COLUMN_NAMES, extraColumns } from "./columns.ts";
 import { statementsOf } from "./statements.ts";
 import {
+  DRIVER_LAYOUTS,
+  driverLog,
   runTable,
   TABLE_ENTRIES,
   TABLE_LEVELS,
@@ -33,6 +35,8 @@ export interface Log {
   readonly flags: readonly string[];
   readonly format: RecordFormat;
   readonly text: string;
+  /** The same execution in the layouts of drivers, which must get the same verdict. */
+  readonly layouts?: readonly Log[];
 }
 
 /** The usual number of operations or transactions. */
@@ -132,7 +136,7 @@ function generateTableLog(name: string): Log {
       startsEmpty: random.chance(0.5),
       isValid: true,
     };
-  return {
+  const plain: Log = {
     name,
     truth: isValid ? "valid" : "invalid",
     description:
@@ -148,4 +152,14 @@ function generateTableLog(name: string): Log {
     format: "csv",
     text: tableLog(log),
   };
+  // Columns are proposed by their values, of which a short log may have none.
+  const layouts = DRIVER_LAYOUTS.filter((layout) =>
+    log.length > USUAL_LENGTH || !layout.startsWith("own names")
+  ).map((layout): Log => ({
+    ...plain,
+    name: `${name}/${layout.replaceAll(" ", "-")}`,
+    format: "jsonl",
+    text: driverLog(log, layout),
+  }));
+  return { ...plain, layouts };
 }

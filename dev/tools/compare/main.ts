@@ -71,6 +71,27 @@ async function compare(
   return { truth: log.truth, answers, difference };
 }
 
+/** Checks a driver's layout, and follows the command of one refusal. */
+async function compareLayout(
+  log: Log,
+  plain: Answer,
+  version: Installation,
+  capSeconds: number,
+): Promise<Comparison> {
+  const args = [writeLog(log, version.scratch), ...log.flags];
+  let answer = await version.check(args, capSeconds);
+  const [, proposed] = /^ .* --no-report (--map .*)/m.exec(answer.output) ?? [];
+  if (proposed) {
+    answer = await version.check([...args, ...proposed.split(" ")], capSeconds);
+  }
+  const difference = differenceOf(
+    log,
+    [answer, { ...plain, cpuMs: Infinity }],
+    [],
+  );
+  return { truth: log.truth, answers: [answer], difference };
+}
+
 /** Prints the answers on a log, and keeps the log for the printed command. */
 function report(
   log: Log,
@@ -118,6 +139,7 @@ async function main(signal: AbortSignal): Promise<number> {
   );
 
   const comparisons: Comparison[] = [];
+  const layouts: Comparison[] = [];
   for (const name of names) {
     const log = generateLog(name);
     const comparison = await compare(log, versions, cap);
@@ -125,6 +147,16 @@ async function main(signal: AbortSignal): Promise<number> {
     comparisons.push(comparison);
     if (comparison.difference || areNamed) {
       report(log, comparison, versions, areNamed);
+    }
+    for (const layout of candidate === undefined && log.layouts || []) {
+      const compared = await compareLayout(
+        layout,
+        comparison.answers[0],
+        versions[0],
+        cap,
+      );
+      layouts.push(compared);
+      if (compared.difference) report(layout, compared, versions, areNamed);
     }
   }
 
@@ -134,7 +166,16 @@ async function main(signal: AbortSignal): Promise<number> {
     );
     inform(`${name}: ${tally(scores)}`);
   }
-  const differences = comparisons.flatMap(({ difference }) => difference ?? []);
+  if (layouts.length > 0) {
+    inform(
+      `drivers' layouts: ${
+        tally(layouts.map(({ answers, truth }) => scoreOf(answers[0], truth)))
+      }`,
+    );
+  }
+  const differences = [...comparisons, ...layouts].flatMap(({ difference }) =>
+    difference ?? []
+  );
   inform(`Listed: ${tally(differences.map(({ kind }) => kind)) || "nothing"}.`);
   return differences.some(isFailure) ? 1 : 0;
 }
