@@ -121,6 +121,9 @@ export default function transactions(node: Node): void {
 
   // ---------------------------------------------- 3. a peer merges the changes
 
+  // A starting node serves clients only after it has merged its peers' data.
+  const onMerged = catchUpAtStartup(node, store, links);
+
   node.on(delta, ({ from, to, serial, seen, since, upTo, writes }, { src }) => {
     const link = links.hear(src, { from, serial });
     // A delta that was addressed to an earlier incarnation of this node omits
@@ -145,7 +148,6 @@ export default function transactions(node: Node): void {
   pollPeriodically(node, links);
   resendLostChanges(node, store, links);
   answerFences(node, store, links);
-  const onMerged = catchUpAtStartup(node, store, links);
 }
 
 // --------------------------------------------------------------------- storage
