@@ -173,20 +173,15 @@ export class GossipRepair<T> {
   #updateAlarm(have: VersionVector): void {
     const { id, incarnation, peers } = this.#node;
     const own = this.#activeAlarms().find((alarm) => alarm.id === id);
-    // Include the observations that will expire before the next alarm.
-    const overdue = this.#observations.slice(0, ALARM_TICKS)
-      .flatMap(({ heard }) => [...heard]);
-    const isBehind = this.#observations[0].heard.values().some((vector) =>
-      this.#known.lacks(vector)
-    );
+    const isBehind = this.#isBehind();
     if (!isBehind && own !== undefined && this.#known.lacks(own.lacks)) return;
 
     const next: Alarm = { id, incarnation, serial: this.#ticks, lacks: {} };
+    // Include the observations that will expire before the next alarm.
+    const overdue = this.#observations.slice(0, ALARM_TICKS);
     const isCutOff = this.#observations.every(({ isCutOff }) => isCutOff);
-    if (
-      isBehind || isCutOff || overdue.some((old) => this.#stillLags(...old))
-    ) {
-      const vectors = overdue.map(([, vector]) => vector);
+    if (isBehind || isCutOff || this.#hasLaggingPeer(overdue)) {
+      const vectors = overdue.flatMap(({ heard }) => [...heard.values()]);
       const lacks = rangesBeyond(this.#known.versions(), vectors);
       this.#nextAlarmTick = this.#ticks + ALARM_TICKS;
       this.#remember({ ...next, lacks });
@@ -197,13 +192,28 @@ export class GossipRepair<T> {
     }
   }
 
+  #isBehind(): boolean {
+    for (const vector of this.#observations[0].heard.values()) {
+      if (this.#known.lacks(vector)) return true;
+    }
+    return false;
+  }
+
   /** Checks both ends of the period, because any peer lags right after a heal. */
-  #stillLags(peer: string, before: VersionVector): boolean {
-    const [{ settled }] = this.#observations;
-    const now = this.#observations.slice(-ALARM_TICKS)
-      .findLast(({ heard }) => heard.has(peer))?.heard.get(peer);
-    return now !== undefined &&
-      [now, before].every((vector) => this.#hasMore(vector, settled));
+  #hasLaggingPeer(overdue: readonly Observation[]): boolean {
+    const lags = (vector?: VersionVector): boolean =>
+      vector !== undefined && this.#hasMore(vector, overdue[0].settled);
+    // This runs at every tick, so compare only the latest vector of each peer.
+    const latest = new Map<string, VersionVector>();
+    for (const { heard } of this.#observations.slice(-ALARM_TICKS)) {
+      heard.forEach((vector, peer) => latest.set(peer, vector));
+    }
+    for (const [peer, now] of latest) {
+      if (lags(now) && overdue.some(({ heard }) => lags(heard.get(peer)))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   #hasMore(than: VersionVector, among: VersionVector): boolean {
