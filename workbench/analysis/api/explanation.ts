@@ -21,4 +21,3 @@ export {
   randomChoicesNote,
   shownEntries,
 } from "../explanation/headings.ts";
-export { Exchanges } from "../run/exchanges.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { type Add, amountOf, isCount, ledgerOf } from "../stores/ledger.ts";
+export { amountOf, isCount, WriteBases } from "../stores/lost_updates.ts";
 export { JournalMessage, JournalView } from "../causes/journal_view.ts";
 export { formatNodes } from "../causes/node_lists.ts";
 export { slowestStory } from "../values/slowest.ts";

@@ -1,10 +1,11 @@
 /**
- * Parsed and indexed access to the messages of a run, for cause analyses.
+ * Parsed and indexed access to the messages of a run, for its causes, its path
+ * and its pictures.
  *
  * @module
  */
 import { isClient } from "@glomers/checkers/history";
-import { countLeading } from "@glomers/common";
+import { countLeading, parseNumbers } from "@glomers/common";
 import {
   type Fate,
   fates,
@@ -19,7 +20,7 @@ import { messageId } from "../run/references.ts";
 /** The fields of a message body. */
 export type JournalBody = Readonly<Record<string, unknown>>;
 
-/** A message of the journal. Times are in ms since the start of the run. */
+/** A message of the journal. In a run's document, times are in ms since its start. */
 export class JournalMessage {
   /** The message's ID in the journal. Findings refer to messages by this ID. */
   readonly id: number;
@@ -95,12 +96,14 @@ export class JournalMessage {
 function parseBody(text: string): JournalBody | null {
   if (!text.startsWith("{") || !text.endsWith("}")) return null;
   try {
-    return JSON.parse(text);
+    return parseNumbers(text) as JournalBody;
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;
   }
 }
+
+type JournaledRun = Pick<RunDocument, "messages" | "clients" | "operations">;
 
 const views = new WeakMap<RunDocument, JournalView>();
 
@@ -116,7 +119,7 @@ export class JournalView {
    * bodies are readable (see {@linkcode JournalMessage.isReadable}).
    */
   readonly isComplete: boolean;
-  readonly #run: RunDocument;
+  readonly #run: JournaledRun;
   readonly #bySender: ReadonlyMap<string, readonly JournalMessage[]>;
   readonly #byRecipient: ReadonlyMap<string, readonly JournalMessage[]>;
   readonly #byLink: ReadonlyMap<string, readonly JournalMessage[]>;
@@ -127,7 +130,7 @@ export class JournalView {
     return views.getOrInsertComputed(run, () => new JournalView(run));
   }
 
-  private constructor(run: RunDocument) {
+  constructor(run: JournaledRun) {
     const { messages } = run;
     this.#run = run;
     this.messages = messages === undefined ? [] : Array.from(
@@ -181,6 +184,17 @@ export class JournalView {
   requestOf(reply: JournalMessage): JournalMessage | undefined {
     const receipt = this.#exchanges.receiptOf(reply.position);
     return receipt && this.messages[receipt.request.position];
+  }
+
+  /** Returns the time of the delivery that a message replies to. */
+  receiptTimeOf(reply: JournalMessage): number | undefined {
+    const receipt = this.#exchanges.receiptOf(reply.position);
+    return receipt && receipt.time + ROUNDING;
+  }
+
+  /** Checks whether a message shows a `msg_id` and no `in_reply_to`. */
+  isRequest({ position }: JournalMessage): boolean {
+    return this.#exchanges.isRequest(position);
   }
 
   /**
@@ -243,7 +257,7 @@ export function sentDuring(
  * counts as truncated if it ends before the last successful operation began.
  */
 function isComplete(
-  run: RunDocument,
+  run: JournaledRun,
   messages: readonly JournalMessage[],
 ): boolean {
   const last = messages.at(-1);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/common";
+import { countLeading, sameJson, stringifyJson } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { type JournalMessage, JournalView } from "../causes/journal_view.ts";
 
@@ -14,20 +14,22 @@ export interface StoreRequest {
   readonly node: string;
   readonly type: "read" | "write" | "cas";
   readonly key: unknown;
-  /** The store and the key as one string, for comparisons. */
+  /** A unique name for the key, such as `key "c" of seq-kv`. */
   readonly location: string;
   /**
    * Whether the request succeeded. A read of a missing key counts as
    * successful.
    */
   readonly isOk: boolean;
+  /** Whether the request stored the key's latest value. */
+  readonly isUpdate: boolean;
   /** The value that a `cas` expected. */
   readonly from?: unknown;
   /**
    * The value that was read or was to be written. Undefined for a missing key.
    */
   readonly value: unknown;
-  /** The last successful `write` or `cas` of the key before this request. */
+  /** The last update of the key before this request. */
   readonly previous?: StoreRequest;
   readonly request: JournalMessage;
   /**
@@ -36,6 +38,8 @@ export interface StoreRequest {
    */
   readonly reply: JournalMessage;
 }
+
+type Period = Pick<Operation, "node" | "start" | "end">;
 
 const STORES: readonly string[] = ["seq-kv", "lin-kv", "lww-kv"];
 /** The error code for a read or `cas` of a key that has no value. */
@@ -50,17 +54,21 @@ const logs = new WeakMap<RunDocument, StoreLog>();
 export class StoreLog {
   /** All requests, in the order of execution. */
   readonly requests: readonly StoreRequest[];
-  /** The successful `write` and `cas` requests, in the order of execution. */
+  /** The `write` and `cas` requests that took effect, in the order of execution. */
   readonly updates: readonly StoreRequest[];
   readonly #byNode: ReadonlyMap<string, readonly StoreRequest[]>;
 
   static of(run: RunDocument): StoreLog {
-    return logs.getOrInsertComputed(run, () => new StoreLog(run));
+    return logs.getOrInsertComputed(
+      run,
+      () => new StoreLog(JournalView.of(run)),
+    );
   }
 
-  private constructor(run: RunDocument) {
-    this.requests = executedRequests(JournalView.of(run));
-    this.updates = this.requests.filter(isUpdate);
+  /** @param stale the IDs of requests that are known to have met an outdated state */
+  constructor(journal: JournalView, stale: ReadonlySet<number> = new Set()) {
+    this.requests = executedRequests(journal, stale);
+    this.updates = this.requests.filter(({ isUpdate }) => isUpdate);
     this.#byNode = Map.groupBy(
       this.requests.toSorted((a, b) => a.request.id - b.request.id),
       ({ node }) => node,
@@ -70,7 +78,7 @@ export class StoreLog {
   /**
    * Returns the requests that an operation's node sent during the operation.
    */
-  during({ node = "", start, end = Infinity }: Operation): StoreRequest[] {
+  during({ node = "", start, end = Infinity }: Period): StoreRequest[] {
     const requests = this.#byNode.get(node) ?? [];
     const sentBefore = (time: number): number =>
       countLeading(requests.length, (i) => requests[i].request.sent < time);
@@ -80,27 +88,49 @@ export class StoreLog {
     );
   }
 
-  /** Returns the successful reads whose replies arrived during an operation. */
-  readsDuring(operation: Operation): StoreRequest[] {
+  /** Returns the successful requests whose replies also arrived during it. */
+  completedDuring(operation: Period): StoreRequest[] {
     const { end = Infinity } = operation;
-    return this.during(operation).filter(({ type, isOk, reply }) =>
-      type === "read" && isOk && reply.isDelivered &&
-      reply.ended <= end + ROUNDING
+    return this.during(operation).filter(({ isOk, reply }) =>
+      isOk && reply.isDelivered && reply.ended <= end + ROUNDING
+    );
+  }
+
+  readsDuring(operation: Period): StoreRequest[] {
+    return this.completedDuring(operation).filter(({ type }) =>
+      type === "read"
     );
   }
 }
 
-function isUpdate({ type, isOk }: StoreRequest): boolean {
-  return isOk && type !== "read";
+/** The number of a node's latest requests that may still be in flight. */
+const MAX_IN_FLIGHT = 100;
+
+/** Finds a request without a `msg_id`, if it alone arrived when a store replied. */
+function unnumberedRequestOf(
+  reply: JournalMessage,
+  journal: JournalView,
+): JournalMessage | undefined {
+  const sent = journal.between(reply.to, reply.from);
+  const count = countLeading(sent.length, (i) => sent[i].id < reply.id);
+  const arrived = sent.slice(Math.max(0, count - MAX_IN_FLIGHT), count)
+    .filter(({ isDelivered, ended }) => isDelivered && ended === reply.sent);
+  return arrived.length === 1 && !journal.isRequest(arrived[0])
+    ? arrived[0]
+    : undefined;
 }
 
-function executedRequests(journal: JournalView): StoreRequest[] {
+function executedRequests(
+  journal: JournalView,
+  stale: ReadonlySet<number>,
+): StoreRequest[] {
   if (!journal.isComplete) return [];
   const requests: StoreRequest[] = [];
   const latest = new Map<string, StoreRequest>();
   for (const reply of journal.messages) {
     if (!STORES.includes(reply.from)) continue;
-    const request = journal.requestOf(reply);
+    const request = journal.requestOf(reply) ??
+      unnumberedRequestOf(reply, journal);
     if (!request?.isReadable || !reply.isReadable) {
       if (reply.type === "error") continue;
       // The request is missing or a body was truncated, so the store's state is
@@ -109,7 +139,12 @@ function executedRequests(journal: JournalView): StoreRequest[] {
     }
     const { type, key, from, to, value } = request.body;
     if (type !== "read" && type !== "write" && type !== "cas") continue;
-    const location = `${reply.from} ${JSON.stringify(key)}`;
+    const location = `key ${stringifyJson(key ?? null)} of ${reply.from}`;
+    const previous = latest.get(location);
+    // seq-kv may apply a request to an old state, unless it changes that state.
+    const isStale = stale.has(request.id) || reply.from === "seq-kv" &&
+        type === "cas" && previous !== undefined &&
+        !sameJson(from, previous.value);
     const isMissing = type === "read" && reply.body.code === KEY_DOES_NOT_EXIST;
     const executed: StoreRequest = {
       store: reply.from,
@@ -118,14 +153,15 @@ function executedRequests(journal: JournalView): StoreRequest[] {
       key,
       location,
       isOk: reply.type !== "error" || isMissing,
+      isUpdate: type !== "read" && reply.type !== "error" && !isStale,
       from,
       value: { read: reply.body.value, write: value, cas: to }[type],
-      previous: latest.get(location),
+      previous,
       request,
       reply,
     };
     requests.push(executed);
-    if (isUpdate(executed)) latest.set(location, executed);
+    if (executed.isUpdate) latest.set(location, executed);
   }
   return requests;
 }

@@ -1,12 +1,12 @@
 /**
- * Answers questions about the messages of a recorded run.
+ * Relates the messages of a recorded run to its moments.
  *
  * @module
  */
-import { Exchanges } from "@glomers/analysis/explanation";
+import { Recording } from "@glomers/analysis";
+import { JournalView } from "@glomers/analysis/queries";
 import { isClient } from "@glomers/checkers/history";
 import { parseJson, stringifyJson, truncate } from "@glomers/common";
-import { isObject } from "@glomers/maelstrom/basics";
 import { type VariableChange } from "@glomers/cluster";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
 import { boilerplateOf, formatFields } from "./message_fields.ts";
@@ -41,17 +41,16 @@ export class MessageIndex {
   readonly moments: readonly Moment[];
   readonly nodesWithVariables: Set<string> = new Set();
   readonly changesOf: ChangeFilter;
+  /** The messages, with the indexes of moments as their times, so that none tie. */
+  readonly journal: JournalView;
   /** The moment in which each message was sent. */
   readonly #origins = new Map<number, Moment>();
   /** The moments in which each message arrived or was lost. */
   readonly #ends = new Map<number, Moment[]>();
-  /** The requests and replies, with the indexes of moments as their times. */
-  readonly #exchanges: Exchanges;
   /** The last arrivals at the node of each moment that has no message. */
   readonly #recent = new Map<Moment, Moment[]>();
   /** The moments whose content is not a routine repetition. */
   readonly #novel: ReadonlySet<Moment>;
-  readonly #bodies = new Map<number, Readonly<Record<string, unknown>>>();
   readonly #payloads = new Map<number, string>();
   readonly #boilerplate = new Map<string, string[]>();
   readonly #changes = new Map<Moment, VariableChange[]>();
@@ -60,14 +59,7 @@ export class MessageIndex {
     this.moments = momentsOf(record);
     this.changesOf = changeFilterOf(record);
     this.#linkMoments();
-    this.#exchanges = new Exchanges(record.messages.map((message) => ({
-      position: message.id,
-      from: message.src,
-      to: message.dest,
-      text: message.text,
-      sent: this.originOf(message)?.index ?? 0,
-      arrivals: this.arrivalsOf(message.id).map(({ index }) => index),
-    })));
+    this.journal = this.#recordJournal();
     const groups = Map.groupBy(
       this.moments,
       (moment) => this.contentOf(moment),
@@ -92,6 +84,22 @@ export class MessageIndex {
       if (message !== undefined && loss === undefined) earlier.push(moment);
       for (const sent of moment.sent) this.#origins.set(sent.id, moment);
     }
+  }
+
+  #recordJournal(): JournalView {
+    const recording = new Recording();
+    for (const message of this.record.messages) {
+      const time = this.originOf(message)?.index ?? 0;
+      recording.add({ ...message, type: "send", time });
+      for (const { index: time, loss: fate } of this.endsOf(message.id)) {
+        recording.add({ ...message, type: fate ? "drop" : "recv", time, fate });
+      }
+    }
+    return new JournalView({
+      messages: recording.messages(),
+      clients: [],
+      operations: [],
+    });
   }
 
   /** Returns the telling changes of variables. */
@@ -184,9 +192,11 @@ export class MessageIndex {
     const request = moment.message && this.requestOf(moment.message);
     if (request !== undefined) return [request, moment];
     const reply = moment.message &&
-      this.#exchanges.repliesTo(moment.message.id).map((id) =>
-        this.record.messages[id]
-      ).find((reply) => this.requestOf(reply) === moment);
+      this.journal.repliesTo(this.journal.messages[moment.message.id]).map((
+        { id },
+      ) => this.record.messages[id]).find((reply) =>
+        this.requestOf(reply) === moment
+      );
     return [moment, ...reply ? this.endsOf(reply.id).slice(0, 1) : []];
   }
 
@@ -215,34 +225,26 @@ export class MessageIndex {
   }
 
   /** Returns a message's body, which is empty if it was too long to record. */
-  bodyOf({ id, text }: RecordedMessage): Readonly<Record<string, unknown>> {
-    return this.#bodies.getOrInsertComputed(id, () => {
-      try {
-        const body = parseJson(text);
-        return isObject(body) ? body : {};
-      } catch (error) {
-        if (error instanceof SyntaxError) return {};
-        throw error;
-      }
-    });
+  bodyOf({ id }: RecordedMessage): Readonly<Record<string, unknown>> {
+    return this.journal.messages[id].body;
   }
 
   /** Returns the arrival of the request that a message replies to. */
-  requestOf(reply: RecordedMessage): Moment | undefined {
-    const receipt = this.#exchanges.receiptOf(reply.id);
-    return receipt && this.moments[receipt.time];
+  requestOf({ id }: RecordedMessage): Moment | undefined {
+    const time = this.journal.receiptTimeOf(this.journal.messages[id]);
+    return time === undefined ? undefined : this.moments[Math.round(time)];
   }
 
   /** Returns whether a message certainly asked for a reply and got none. */
-  isUnanswered(message: RecordedMessage): boolean {
-    const { id } = message;
-    return this.isReadable(message) && this.#exchanges.isRequest(id) &&
-      this.#exchanges.isUnanswered(id);
+  isUnanswered({ id }: RecordedMessage): boolean {
+    const message = this.journal.messages[id];
+    return message.isReadable && this.journal.isRequest(message) &&
+      this.journal.isUnanswered(message);
   }
 
   /** Returns whether a message's body was recorded in full. */
-  isReadable(message: RecordedMessage): boolean {
-    return Object.keys(this.bodyOf(message)).length > 0;
+  isReadable({ id }: RecordedMessage): boolean {
+    return this.journal.messages[id].isReadable;
   }
 
   /**
@@ -272,8 +274,11 @@ export class MessageIndex {
 
   /** Formats the fields of a message, as in `{term: 1, ok: true}`. */
   fieldsOf(message: RecordedMessage, maxLength: number): string {
-    const body = this.bodyOf(message);
-    if (!("type" in body)) return truncate(message.text, maxLength);
+    if (!("type" in this.bodyOf(message))) {
+      return truncate(message.text, maxLength);
+    }
+    // Unlike the journal's body, a quotation must distinguish 2.0 from 2.
+    const body = parseJson(message.text) as object;
     return formatFields(
       withoutEnvelope(body),
       maxLength,
@@ -297,8 +302,9 @@ const withoutEnvelope = (body: object): Record<string, unknown> =>
   );
 
 /** Names a message by its type and its ID in the journal: `append #112`. */
-export const nameOf = ({ type, id }: RecordedMessage): string =>
-  `${type} #${id}`;
+export const nameOf = (
+  { type, id }: Pick<RecordedMessage, "type" | "id">,
+): string => `${type} #${id}`;
 
 /** Names the sender or the recipient of a message. */
 export const partyOf = (id: string): string => isClient(id) ? "client" : id;

@@ -10,6 +10,7 @@ import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { type Traffic } from "./traffic.ts";
+import { stringifyJson } from "@glomers/common";
 
 /**
  * Finds a message that was meant as the reply to a request but cannot be
@@ -63,7 +64,7 @@ export function misaddressed(
   }
   const [unmatched] = candidates(journal.between(to, from));
   if (unmatched !== undefined) {
-    const found = JSON.stringify(unmatched.body.in_reply_to);
+    const found = stringifyJson(unmatched.body.in_reply_to);
     const problem = unmatched.isReply
       ? say`has ${found} as its \`in_reply_to\`, which matches no request`
       : say`has no \`in_reply_to\``;

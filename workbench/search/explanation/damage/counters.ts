@@ -14,14 +14,7 @@ import {
   replaced,
   staleRead,
 } from "./steps.ts";
-
-/** Returns NaN for a value with several parts, because any could be the count. */
-function countOf(value: unknown): number {
-  if (value === undefined || value === null) return 0;
-  if (typeof value === "number") return value;
-  const parts = typeof value === "object" ? Object.values(value) : [];
-  return parts.length === 1 ? countOf(parts[0]) : NaN;
-}
+import { amountOf } from "@glomers/analysis/queries";
 
 /** @param cited the calls that the finding cites */
 export function traceCounter(
@@ -37,30 +30,31 @@ export function traceCounter(
   const sum = adds.reduce((sum, { request }) => sum + Number(request.delta), 0);
   const deficit = sum - Number(subject?.value);
   const isDeficit = (high: unknown, low: unknown): boolean =>
-    deficit > 0 && countOf(high) - countOf(low) === deficit;
+    deficit > 0 && amountOf(high) - amountOf(low) === deficit;
   const lastReads = new Map(
-    ledger.during(reader, ledger.reads).map((read) => [read.place, read]),
+    ledger.readsDuring(reader).map((read) => [read.location, read]),
   );
 
   const stale = [...lastReads.values()]
-    .filter(({ before, reply }) => isDeficit(before, reply.value))
+    .filter(({ previous, value }) => isDeficit(previous?.value, value))
     .map(staleRead);
-  const overwrites = ledger.writes.flatMap((write) => {
-    const last = lastReads.get(write.place);
-    if (!last || last.moment.index < write.moment.index) return [];
-    const basis = ledger.basisOf(write);
-    if (basis && isDeficit(write.before, basis.reply.value)) {
+  const overwrites = ledger.stores.updates.flatMap((write) => {
+    const last = lastReads.get(write.location);
+    if (!last || last.reply.id < write.reply.id) return [];
+    const basis = ledger.bases.outdatedOf(write);
+    if (basis && isDeficit(write.previous?.value, basis.value)) {
       return lostUpdate(write, basis);
     }
-    return last.previous === write && isDeficit(write.before, write.after)
+    return last.previous === write &&
+        isDeficit(write.previous?.value, write.value)
       ? replaced(write)
       : [];
   });
   const ignored = ledger.failures.flatMap((failure) => {
-    const { place, request, answer } = failure;
-    const add = answer && adds.find(({ end }) => end === answer);
-    return add?.request.delta === deficit && lastReads.has(place) &&
-        isDeficit(request.to, request.from)
+    const { location, from, value, reply } = failure;
+    const add = adds.find(({ end }) => end?.index === reply.ended);
+    return add?.request.delta === deficit && lastReads.has(location) &&
+        isDeficit(value, from)
       ? failed(failure, add)
       : [];
   });

@@ -54,9 +54,10 @@ export function findDamage(
   );
   const step = trace(finding, cited, ledger);
   if (step === undefined) return undefined;
-  const { moment, text, type, isHandling, evidence } = step;
+  const { event, text, type, isHandling, evidence } = step;
   const isSending = !isHandling;
-  const moments = [moment, ...evidence];
+  const moments = [event, ...evidence].map((event) => ledger.deliveryOf(event));
+  const [moment] = moments;
   const location = isSending
     ? moment.message.location ?? index.exchangeOf(moment).at(1)?.location
     : moment.location;

@@ -4,10 +4,15 @@
  * @module
  */
 import { isClient } from "@glomers/checkers/history";
-import { sameJson, stringifyJson } from "@glomers/common";
+import { stringifyJson } from "@glomers/common";
 import { type RecordedMessage } from "../../run_events.ts";
 import { type MessageIndex } from "../message_index.ts";
 import { type Moment } from "../moments.ts";
+import {
+  StoreLog,
+  type StoreRequest,
+  WriteBases,
+} from "@glomers/analysis/queries";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -27,21 +32,6 @@ export interface ClientCall {
   readonly reply?: Fields;
 }
 
-/** A request to a service, with the latest value before and after it. */
-export interface ServiceAccess {
-  readonly moment: Delivery;
-  /** A name for the key, such as `key "c" of seq-kv`. */
-  readonly place: string;
-  readonly request: Fields;
-  readonly reply: Fields;
-  /** The moment in which the node received the reply. */
-  readonly answer?: Moment;
-  /** The write that stored `before`. */
-  readonly previous?: ServiceAccess;
-  readonly before: unknown;
-  readonly after: unknown;
-}
-
 /** Checks whether a number occurs in some data, even inside a string. */
 export const has = (data: unknown, value: unknown): boolean =>
   stringifyJson(data ?? null).split(/\D+/).includes(`${value}`);
@@ -50,19 +40,31 @@ export class Ledger {
   readonly calls: ClientCall[] = [];
   /** The messages between nodes. */
   readonly transfers: Delivery[] = [];
-  readonly reads: ServiceAccess[] = [];
-  readonly writes: ServiceAccess[] = [];
+  readonly stores: StoreLog;
+  readonly bases: WriteBases;
   /** The writes to services that were rejected. */
-  readonly failures: ServiceAccess[] = [];
-  readonly #latest = new Map<string, ServiceAccess>();
+  readonly failures: readonly StoreRequest[];
 
   constructor(readonly index: MessageIndex) {
+    const stale = index.record.messages.filter(({ staleness }) => staleness);
+    this.stores = new StoreLog(
+      index.journal,
+      new Set(stale.map(({ id }) => id)),
+    );
+    // Only a write in direct response to a read provably follows from it.
+    this.bases = new WriteBases(
+      this.stores,
+      (write, read) => write.request.sent === read.reply.ended,
+    );
+    this.failures = this.stores.requests.filter(({ type, isOk }) =>
+      type !== "read" && !isOk
+    );
     const isDelivery = (moment: Moment): moment is Delivery =>
       moment.message !== undefined;
     for (const moment of index.moments.filter(isDelivery)) {
       const { src, dest, forwarder = src } = moment.message;
-      if (SERVICES.includes(dest)) this.#addAccess(moment);
-      else if (isClient(forwarder)) this.#addCall(moment);
+      if (SERVICES.includes(dest)) continue;
+      if (isClient(forwarder)) this.#addCall(moment);
       else if (!isClient(dest) && !SERVICES.includes(src)) {
         this.transfers.push(moment);
       }
@@ -85,35 +87,6 @@ export class Ledger {
     });
   }
 
-  #addAccess(moment: Delivery): void {
-    const [sent] = moment.sent;
-    if (sent === undefined) return;
-    const request = this.index.bodyOf(moment.message);
-    const reply = this.index.bodyOf(sent);
-    const [answer] = this.index.arrivalsOf(sent.id);
-    const place = `key ${stringifyJson(request.key ?? null)} of ${moment.node}`;
-    const previous = this.#latest.get(place);
-    const before = previous?.after;
-    const access = {
-      moment,
-      place,
-      request,
-      reply,
-      answer,
-      previous,
-      before,
-      after: before,
-    };
-    if (request.type === "read") this.reads.push(access);
-    else if (reply.type === "error") this.failures.push(access);
-    else if (!moment.message.staleness) {
-      const after = request.type === "cas" ? request.to : request.value;
-      const write = { ...access, after };
-      this.#latest.set(place, write);
-      this.writes.push(write);
-    }
-  }
-
   /** Whether the nodes exchanged messages only with clients. */
   get isLocal(): boolean {
     return this.index.record.messages.every(({ src, dest, forwarder = src }) =>
@@ -123,30 +96,34 @@ export class Ledger {
 
   /** Checks whether any key holds a number at the end of the run. */
   isStored(value: unknown): boolean {
-    return this.#latest.values().some(({ after }) => has(after, value));
+    const latest = new Map(
+      this.stores.updates.map(({ location, value }) => [location, value]),
+    );
+    return latest.values().some((stored) => has(stored, value));
   }
 
-  /** Returns the read whose outdated result a node answered with a plain write. */
-  basisOf(
-    { moment, place, request, before }: ServiceAccess,
-  ): ServiceAccess | undefined {
-    if (request.type !== "write") return undefined;
-    const origin = this.index.originOf(moment.message);
-    return this.reads.find((read) =>
-      read.place === place && read.answer === origin &&
-      !sameJson(read.reply.value ?? null, before ?? null)
-    );
+  /** Returns the reads that a node began and completed while a call was open. */
+  readsDuring(call: ClientCall): StoreRequest[] {
+    return this.#during(call).filter(({ type }) => type === "read");
   }
 
-  /** Selects the accesses that a node began and completed while a call was open. */
-  during(
-    { arrival, end = arrival }: ClientCall,
-    accesses: readonly ServiceAccess[],
-  ): ServiceAccess[] {
-    return accesses.filter(({ moment: { message }, answer }) =>
-      message.src === arrival.node &&
-      (this.index.originOf(message)?.index ?? 0) >= arrival.index &&
-      answer !== undefined && answer.index <= end.index
-    );
+  updatesDuring(call: ClientCall): StoreRequest[] {
+    return this.#during(call).filter(({ isUpdate }) => isUpdate);
+  }
+
+  #during({ arrival, end = arrival }: ClientCall): StoreRequest[] {
+    return this.stores.completedDuring({
+      node: arrival.node,
+      start: arrival.index,
+      end: end.index,
+    })
+      .sort((a, b) => a.reply.id - b.reply.id);
+  }
+
+  /** Returns the moment in which a message arrived or a request was executed. */
+  deliveryOf(event: Delivery | StoreRequest): Delivery {
+    return "reply" in event
+      ? this.index.moments[event.reply.sent] as Delivery
+      : event;
   }
 }

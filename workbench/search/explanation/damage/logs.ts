@@ -66,15 +66,15 @@ export function traceLog(
 function unstored(send: ClientCall, ledger: Ledger): DamagingStep | undefined {
   const { msg } = send.request;
   if (ledger.isStored(msg)) return undefined;
-  const store = ledger.during(send, ledger.writes).find(({ after }) =>
-    holds(after, send)
+  const store = ledger.updatesDuring(send).find(({ value }) =>
+    holds(value, send)
   );
-  const removal = ledger.writes.findLast(({ place, before }) =>
-    place === store?.place && holds(before, send)
+  const removal = ledger.stores.updates.findLast(({ location, previous }) =>
+    location === store?.location && holds(previous?.value, send)
   );
-  const basis = removal && ledger.basisOf(removal);
-  const failure = ledger.failures.find(({ request, answer }) =>
-    answer === send.end && holds(request.to, send)
+  const basis = removal && ledger.bases.outdatedOf(removal);
+  const failure = ledger.failures.find(({ value, reply }) =>
+    reply.ended === send.end?.index && holds(value, send)
   );
   const step = removal
     ? basis ? lostUpdate(removal, basis) : replaced(removal)
@@ -101,23 +101,25 @@ function omitted(
     !isDue || !Array.isArray(entries) ||
     entries.some((entry) => entry?.[1] === msg)
   ) return undefined;
-  const store = ledger.during(send, ledger.writes).find(({ after }) =>
-    holds(after, send)
+  const store = ledger.updatesDuring(send).find(({ value }) =>
+    holds(value, send)
   );
-  const reads = ledger.during(poll, ledger.reads).filter(({ place }) =>
-    place === store?.place
+  const reads = ledger.readsDuring(poll).filter(({ location }) =>
+    location === store?.location
   );
   // Of several reads, some may belong to other handlers.
-  if (reads.length !== 1 || !holds(reads[0].before, send)) return undefined;
+  if (reads.length !== 1 || !holds(reads[0].previous?.value, send)) {
+    return undefined;
+  }
   const [read] = reads;
   const answered = `answered ${callName(poll)} without ${
     show(msg)
   } for key ${key}`;
-  return holds(read.reply.value, send)
+  return holds(read.value, send)
     ? handled(
       poll,
-      `${answered}, although ${actorOf(read.moment)} had returned it`,
-      read.moment,
+      `${answered}, although ${actorOf(read)} had returned it`,
+      read,
     )
     : followedBy(
       staleRead(read),
@@ -146,12 +148,10 @@ function sharedOffset(
     };
   }
   for (
-    const write of [first, second].flatMap((send) =>
-      ledger.during(send, ledger.writes)
-    )
+    const write of [first, second].flatMap((send) => ledger.updatesDuring(send))
   ) {
-    const { before, after } = write;
-    const basis = ledger.basisOf(write);
+    const [before, after] = [write.previous?.value, write.value];
+    const basis = ledger.bases.outdatedOf(write);
     if (
       basis && before === after && (after === offset || after === offset + 1)
     ) {

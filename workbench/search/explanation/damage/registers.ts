@@ -65,7 +65,7 @@ function undelivered(
     !moment || node === writer.arrival.node || copies.some(({ loss }) => !loss)
   ) return undefined;
   return {
-    moment,
+    event: moment,
     text: `${
       actorOf(moment)
     } to ${node} was lost, and no node's message with key ${

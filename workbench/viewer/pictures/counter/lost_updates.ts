@@ -1,10 +1,10 @@
 /** Finds the updates of a counter that a store later overwrote. @module */
 import {
-  type Add,
+  amountOf,
   isCount,
-  ledgerOf,
   StoreLog,
   type StoreRequest,
+  WriteBases,
 } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
 
@@ -49,19 +49,36 @@ function racesOf(
   run: RunDocument,
   locations: ReadonlySet<string>,
 ): LostUpdate[] {
-  const adds = run.operations.filter((operation): operation is Add =>
-    operation.f === "add" && isCount(operation.value)
+  const log = StoreLog.of(run);
+  /** The amounts of the adds that were in progress when each request was sent. */
+  const deltas = new Map<StoreRequest, unknown[]>();
+  for (const add of run.operations.filter(({ f }) => f === "add")) {
+    for (const request of log.during(add)) {
+      deltas.getOrInsert(request, []).push(add.value);
+    }
+  }
+  const bases = new WriteBases(
+    log,
+    (write, read) =>
+      deltas.get(read)?.includes(
+        amountOf(write.value) - amountOf(read.value),
+      ) ?? false,
   );
-  const entries = ledgerOf(run, adds, locations);
-  const byUpdate = new Map(entries?.map((entry) => [entry.update, entry]));
-  return [...byUpdate.values()].flatMap((entry): LostUpdate[] => {
-    const { update, basis, overwritten, add, repeats } = entry;
-    const lost = update.previous && byUpdate.get(update.previous);
-    if (!lost || !basis || overwritten === 0 || repeats) return [];
-    if (lost.add.value === 0 || lost.repeats) return [];
-    const base = Number(lost.update.value) - lost.add.value;
-    const expected = [base, lost.add.value, add.value];
-    return [{ victim: lost.update, overwrite: update, basis, expected }];
+  const executions = Map.groupBy(log.updates, ({ request }) => request);
+  // The expected sum would count the add of a duplicated message twice.
+  const isDuplicate = (update: StoreRequest): boolean =>
+    executions.get(update.request)?.[0] !== update;
+  return log.updates.flatMap((overwrite): LostUpdate[] => {
+    const { previous: victim, location, value } = overwrite;
+    const basis = bases.outdatedOf(overwrite);
+    if (!basis || !victim || !locations.has(location)) return [];
+    const base = amountOf(
+      victim.type === "cas" ? victim.from : (bases.of(victim) ?? victim).value,
+    );
+    const lost = amountOf(victim.value) - base;
+    if (!lost || isDuplicate(victim) || isDuplicate(overwrite)) return [];
+    const expected = [base, lost, amountOf(value) - amountOf(basis.value)];
+    return [{ victim, overwrite, basis, expected }];
   });
 }
 
