@@ -4,11 +4,9 @@
  *
  * @module
  */
-import { Fragment } from "preact";
 import { type RunDocument } from "@glomers/analysis";
 import {
   shortened,
-  type ShownEdge,
   type ShownMicroOperation,
   type ShownTransaction,
 } from "../../workloads/transactions/transactions.ts";
@@ -16,6 +14,7 @@ import { Value, type ValueStyle } from "../parts/value.tsx";
 import { keyText } from "../parts/value_text.ts";
 import { edgeLegend, type PicturedAnomaly, progressAt } from "./anomaly.ts";
 import { contentText } from "./replicas.ts";
+import { CycleDiagram } from "../../workloads/transactions/cycle_diagram.tsx";
 
 interface Props {
   readonly run: RunDocument;
@@ -23,17 +22,8 @@ interface Props {
   readonly time: number;
 }
 
-/** The minimum widths of a transaction and of an edge's label, in pixels. */
-const CARD_WIDTH = 180;
-const EDGE_WIDTH = 140;
 /** The number of micro-operations that are shown for a transaction. */
 const MAX_MICROS = 4;
-
-/** Chooses between two arcs, a row with a return arrow, and a column. */
-function shapeOf(count: number, width: number): "pair" | "row" | "column" {
-  if (width < count * CARD_WIDTH + count * EDGE_WIDTH) return "column";
-  return count === 2 ? "pair" : "row";
-}
 
 export function AnomalyDiagram(props: Props & { readonly width: number }) {
   const { transactions, edges, why, anomaly: type, isPartial } = props.anomaly;
@@ -51,57 +41,27 @@ export function AnomalyDiagram(props: Props & { readonly width: number }) {
       </section>
     );
   }
-  const shape = shapeOf(transactions.length, props.width);
-  const callout = (
-    <div class="picture-callout" data-callout={type}>
-      <strong>Dependency cycle</strong>
-      <p>
-        No serial order satisfies{" "}
-        {edges.length === 2 ? "both edges" : "every edge"}.
-      </p>
-    </div>
-  );
   return (
     <section class="txn-anomaly" aria-label="Dependency cycle">
-      {shape !== "pair" && callout}
-      <div
-        class="txn-cycle"
-        data-shape={shape}
-        style={{ "--edges": edges.length - 1 }}
+      <CycleDiagram
+        story={props.anomaly}
+        width={props.width}
+        card={(transaction) => <Card {...props} transaction={transaction} />}
       >
-        {transactions.map((transaction, i) => (
-          <Fragment key={transaction.name}>
-            <Card {...props} transaction={transaction} />
-            <Arrow edge={edges[i]} transactions={transactions} />
-          </Fragment>
-        ))}
-        {shape === "pair" && callout}
-      </div>
+        <div class="picture-callout" data-callout={type}>
+          <strong>Dependency cycle</strong>
+          <p>
+            No serial order satisfies{" "}
+            {edges.length === 2 ? "both edges" : "every edge"}.
+          </p>
+        </div>
+      </CycleDiagram>
       <p class="picture-legend">
         {edgeLegend(edges)} {isPartial
           ? `This cycle is one step in a proof of ${type}, and may assume an order of writes.`
           : `The checker reports this cycle as ${type}.`}
       </p>
     </section>
-  );
-}
-
-function Arrow({ edge: { from, to, kind, why }, transactions }: {
-  readonly edge: ShownEdge;
-  readonly transactions: readonly ShownTransaction[];
-}) {
-  return (
-    <div class="txn-edge" data-edge={kind} data-returns={to === 0 || undefined}>
-      <span class="txn-arrow">
-        <code>{kind}</code>
-      </span>
-      <p>
-        <b>
-          {transactions[from].name} must come before {transactions[to].name}
-        </b>{" "}
-        {why}
-      </p>
-    </div>
   );
 }
 

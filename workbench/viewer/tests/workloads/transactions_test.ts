@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { ringOf } from "../../workloads/transactions/cycle_layout.ts";
 import {
   list,
   shortened,
@@ -165,30 +164,4 @@ Deno.test("transactions: shortening never omits a marked micro-operation", () =>
   const { shown, omitted } = shortened(micros, 3);
   assert.deepEqual(shown.map(({ text }) => text), ["0", "1", "8"]);
   assert.equal(omitted, 6);
-});
-
-Deno.test("ring: boxes never overlap, and each arrow touches both of its boxes", () => {
-  const sizes = { boxWidth: 250, gapX: 240, gapY: 96 };
-  for (let count = 1; count <= 24; count++) {
-    const heights = Array.from({ length: count }, (_, i) => 50 + i % 4 * 30);
-    const { boxes, arrows, width, height } = ringOf(heights, sizes);
-    assert.deepEqual([boxes.length, arrows.length], [count, count]);
-    boxes.forEach((a, i) => {
-      assert.ok(a.x >= 0 && a.x + a.width <= width);
-      assert.ok(a.y >= 0 && a.y + a.height <= height);
-      for (const b of boxes.slice(i + 1)) {
-        const isApart = a.x + a.width <= b.x || b.x + b.width <= a.x ||
-          a.y + a.height <= b.y || b.y + b.height <= a.y;
-        assert.ok(isApart, `${count}: ${i}`);
-      }
-    });
-    if (count === 1) continue;
-    const touches = ({ x, y, width, height }: typeof boxes[0], at: number[]) =>
-      at[0] >= x - 1 && at[0] <= x + width + 1 && at[1] >= y - 1 &&
-      at[1] <= y + height + 1;
-    arrows.forEach(({ x1, y1, x2, y2 }, i) => {
-      assert.ok(touches(boxes[i], [x1, y1]), `${count}: from ${i}`);
-      assert.ok(touches(boxes[(i + 1) % count], [x2, y2]), `${count}: to ${i}`);
-    });
-  }
 });

@@ -1,5 +1,5 @@
 /**
- * Visualizes isolation anomalies. A dependency cycle appears as a ring with an
+ * Visualizes isolation anomalies. A dependency cycle appears with an
  * explanation on each edge. Other anomalies appear as a chronological list of
  * transactions.
  *
@@ -7,7 +7,7 @@
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import { counted } from "@glomers/common";
-import { columnsOf, ringOf } from "./cycle_layout.ts";
+import { CycleDiagram } from "./cycle_diagram.tsx";
 import { moment } from "../../ui/scale.ts";
 import {
   type AnomalyStory,
@@ -83,34 +83,13 @@ interface StoryProps {
   readonly actions: Actions;
 }
 
-/** The width of a transaction's box, in pixels. */
-const BOX = 250;
-/**
- * The minimum and maximum gap between boxes, in pixels. The gap must be wide
- * enough for an edge's explanation.
- */
-const [MIN_GAP, GAP] = [150, 240];
-const HEAD = 26;
-const LINE = 18;
-/** The number of micro-operations shown per transaction in a ring. */
+/** The number of micro-operations shown per transaction in a cycle. */
 const LINES = 6;
 
 function Cycle({ story, run, actions }: StoryProps) {
   const { anomaly, transactions, edges } = story;
   const container = useRef<HTMLDivElement>(null);
   const { width } = useSize(container);
-  const columns = columnsOf(transactions.length);
-  // The width is zero until the element is laid out.
-  const gapX = width === 0 || columns < 2
-    ? GAP
-    : Math.min(GAP, Math.floor((width - columns * BOX) / (columns - 1)));
-  const ring = useMemo(() => {
-    const heights = transactions.map(({ micros }) => {
-      const { shown, omitted } = shortened(micros, LINES);
-      return HEAD + (shown.length + (omitted > 0 ? 1 : 0)) * LINE + 12;
-    });
-    return ringOf(heights, { boxWidth: BOX, gapX, gapY: 96 });
-  }, [transactions, gapX]);
   return (
     <>
       <div class="caption">
@@ -128,61 +107,18 @@ function Cycle({ story, run, actions }: StoryProps) {
         </p>
       </div>
       <div class="ring" ref={container}>
-        {gapX < MIN_GAP
-          ? <Chain story={story} run={run} actions={actions} />
-          : (
-            <div style={{ width: ring.width, height: ring.height }}>
-              <svg width={ring.width} height={ring.height} aria-hidden="true">
-                <defs>
-                  <marker
-                    id="head"
-                    viewBox="0 0 8 8"
-                    refX="8"
-                    refY="4"
-                    markerWidth="8"
-                    markerHeight="8"
-                    orient="auto"
-                  >
-                    <path d="M0 0L8 4L0 8z" />
-                  </marker>
-                </defs>
-                {ring.arrows.map(({ x1, y1, x2, y2 }, i) => (
-                  <line
-                    key={i}
-                    class={edges[i].kind}
-                    x1={x1}
-                    y1={y1}
-                    x2={x2}
-                    y2={y2}
-                    marker-end="url(#head)"
-                  />
-                ))}
-              </svg>
-              {ring.boxes.map(({ x, y }, i) => (
-                <div
-                  key={i}
-                  class="place"
-                  style={{ left: x, top: y, width: BOX }}
-                >
-                  <Box
-                    transaction={transactions[i]}
-                    most={LINES}
-                    run={run}
-                    actions={actions}
-                  />
-                </div>
-              ))}
-              {ring.arrows.map(({ label: { x, y, side } }, i) => (
-                <p
-                  key={i}
-                  class={`reason ${side}`}
-                  style={{ left: x, top: y, width: gapX - 28 }}
-                >
-                  <b>{edges[i].kind}</b> {edges[i].why}
-                </p>
-              ))}
-            </div>
+        <CycleDiagram
+          story={story}
+          width={width}
+          card={(transaction) => (
+            <Box
+              transaction={transaction}
+              most={LINES}
+              run={run}
+              actions={actions}
+            />
           )}
+        />
       </div>
       <details>
         <summary>Show as a table</summary>
@@ -213,29 +149,6 @@ function Cycle({ story, run, actions }: StoryProps) {
         </table>
       </details>
     </>
-  );
-}
-
-/** Shows a cycle as a vertical list when there is no room for a ring. */
-function Chain({ story, run, actions }: StoryProps) {
-  const { transactions, edges } = story;
-  return (
-    <ol class="in-time">
-      {transactions.map((transaction, i) => (
-        <li key={i}>
-          <Box
-            transaction={transaction}
-            most={LINES}
-            run={run}
-            actions={actions}
-          />
-          <p class="small">
-            before {transactions[edges[i].to].name}: <b>{edges[i].kind}</b>{" "}
-            {edges[i].why}
-          </p>
-        </li>
-      ))}
-    </ol>
   );
 }
 
@@ -282,7 +195,7 @@ function Box({ transaction, most, run, actions }: {
   return (
     <button
       type="button"
-      class="transaction"
+      class="transaction txn-card"
       onClick={() => actions.show({ kind: "operation", at: operation })}
     >
       <span class="small">
