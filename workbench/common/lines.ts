@@ -35,11 +35,6 @@ export class Lines {
   get rest(): string {
     return this.#rest;
   }
-
-  /** The length of {@linkcode rest}. */
-  get restLength(): number {
-    return this.#rest.length;
-  }
 }
 
 /** Yields the lines of a stream, including a last line without a newline. */

@@ -6,10 +6,10 @@
  * @module
  */
 import {
-  describeLastReceived,
   involvesClient,
   type JournalEvent,
   type JournalSink,
+  LastReceived,
 } from "@glomers/cluster";
 import { describeTypes, SAMPLE } from "./message_types.ts";
 import { realNow } from "@glomers/cluster/simulation";
@@ -62,7 +62,7 @@ export class SeedProgressReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
   /** The latest messages, as a ring buffer. */
   readonly #latest: JournalEvent["packet"][] = [];
-  readonly #lastReceived = new Map<string, JournalEvent["packet"]>();
+  readonly #lastReceived = new LastReceived();
   #running: Pick<SeedProgress, "lastNode" | "received"> | undefined;
   #events = 0;
   #reportedAt = realNow();
@@ -80,13 +80,13 @@ export class SeedProgressReporter {
   ) {}
 
   readonly onModuleRun = (id: string): void => {
-    const received = describeLastReceived(this.#lastReceived.get(id));
+    const received = this.#lastReceived.describe(id);
     this.#running = { lastNode: id, received };
     this.watcher?.enter(id, { ...this.#reach, received });
   };
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
-    if (type === "recv") this.#lastReceived.set(packet.dest, packet);
+    if (type === "recv") this.#lastReceived.add(packet);
     if (type !== "send") return;
     this.#latest[this.#reach.messages % SAMPLE] = packet;
     this.#reach.messages++;

@@ -20,5 +20,5 @@ export {
   type RunCase,
   runCase,
 } from "../runs/run_case.ts";
-export { InProcessSeeds, printed, printedSearch } from "../runs/seeds.ts";
+export { InProcessSeeds, printedSearch } from "../runs/seeds.ts";
 export { simulated } from "../runs/simulated.ts";

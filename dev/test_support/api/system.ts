@@ -8,8 +8,8 @@ import "../system/temporary_store.ts";
 
 export { compiled, testWithC } from "../system/c_programs.ts";
 export { CheckFolder } from "../system/check_command.ts";
+export { captured } from "../system/capture.ts";
 export {
-  captured,
   glomers,
   normalized,
   rejection,

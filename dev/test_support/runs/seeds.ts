@@ -13,6 +13,7 @@ import {
   type SeedRunner,
   type Verdict,
 } from "@glomers/search";
+import { captured } from "../system/capture.ts";
 
 export class InProcessSeeds implements SeedRunner, AsyncDisposable {
   readonly size = 1;
@@ -38,28 +39,14 @@ export class InProcessSeeds implements SeedRunner, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {}
 }
 
-/** Runs a function and returns its stdout and exit code. */
-export async function printed(
-  run: () => Promise<number> | number,
-): Promise<{ code: number; text: string }> {
-  const said: string[] = [];
-  const { log } = console;
-  console.log = (...parts: unknown[]) => said.push(parts.join(" "));
-  try {
-    return { code: await run(), text: said.join("\n") };
-  } finally {
-    console.log = log;
-  }
-}
-
 /**
- * Runs a search like {@linkcode printed}, and omits the output that depends on
+ * Runs a search like {@linkcode captured}, and omits the output that depends on
  * timing or the machine.
  */
 export async function printedSearch(
   run: () => Promise<number> | number,
 ): Promise<{ code: number; text: string }> {
-  const { code, text } = await printed(run);
+  const { code, text } = await captured(run);
   const lines = text.split("\n")
     .filter((line) => !/^seed base|^\d+\/\d+ seeds/.test(line))
     .map((line) => line.replace(/, [\d,]+ per second$/, ""));

@@ -5,43 +5,12 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { format } from "node:util";
 import { runCommandLine } from "@glomers/cli";
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
-import { divert } from "@glomers/terminal";
+import { type Outcome, outcomeOf } from "./capture.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-
-type Run = () => Promise<number> | number;
-
-/** The exit code, stdout and stderr of a command. */
-interface Outcome {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function outcomeOf(run: Run): Promise<Outcome> {
-  const { log, error } = console;
-  const output = { out: "", err: "" };
-  console.log = (...values) => output.out += `${format(...values)}\n`;
-  console.error = (...values) => output.err += `${format(...values)}\n`;
-  try {
-    return { code: await run(), ...output };
-  } finally {
-    Object.assign(console, { log, error });
-    divert("stdout");
-  }
-}
-
-/** Runs a command in this process, and returns its exit code and stdout. */
-export async function captured(
-  run: Run,
-): Promise<{ code: number; text: string }> {
-  const { code, out } = await outcomeOf(run);
-  return { code, text: out.replace(/\n$/, "") };
-}
 
 /**
  * Runs a command line in this process. Threads share their working directory, so

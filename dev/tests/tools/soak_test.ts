@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { soak, type SoakSubject } from "../../tools/soak.ts";
-import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions } from "@glomers/test-support";
+import { captured } from "@glomers/test-support/system";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -17,7 +18,7 @@ const ids: SoakSubject = {
 
 /** Runs a soak and returns its output and exit code. */
 const output = (subject: SoakSubject, seeds: number) =>
-  printed(() =>
+  captured(() =>
     soak({ seeds, base: "test", subjects: [subject] }, new InProcessSeeds())
   );
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type SeedPoolOptions } from "@glomers/search/pool";
-import { InProcessSeeds, printed } from "@glomers/test-support/runs";
-import { folderWith, shell } from "@glomers/test-support/system";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { captured, folderWith, shell } from "@glomers/test-support/system";
 import { simulateCommand } from "../commands/simulate/simulate.ts";
 import { needs } from "@glomers/test-support";
 
@@ -22,7 +22,7 @@ Deno.test("jobs: simulate sizes its pool, and saves counts that merge with other
     const args = "-w echo --seeds 2 --seed a --time-limit 1".split(" ")
       .concat("--program", ECHO, "--save-counts", file, jobs);
     const { signal } = new AbortController();
-    await printed(() => simulateCommand(args, signal, () => {}, openPool));
+    await captured(() => simulateCommand(args, signal, () => {}, openPool));
     counts.push(JSON.parse(Deno.readTextFileSync(file)).search.run);
   }
   assert.deepEqual(sizes, [undefined, 3]);

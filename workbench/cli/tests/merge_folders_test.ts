@@ -14,8 +14,7 @@ import {
   Tally,
   type TallyFile,
 } from "@glomers/search/shards";
-import { folderWith } from "@glomers/test-support/system";
-import { printed } from "@glomers/test-support/runs";
+import { captured, folderWith } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
@@ -159,7 +158,7 @@ Deno.test("merge: a program folder is identified by its sources only", () => {
 
 Deno.test("merge: result files of release d4a792c still merge", async () => {
   const folder = fileURLToPath(new URL("released_shards", import.meta.url));
-  const { code, text } = await printed(() => merge([folder]));
+  const { code, text } = await captured(() => merge([folder]));
   assert.equal(code, 1);
   assert.match(text, /^replay it: .* --seed old\/1 /m);
 });
@@ -171,7 +170,7 @@ Deno.test("merge: an earlier release's search with a nemesis keeps its schedule"
     )
       .replace('"nemesis": []', `"nemesis": ["kill"]${more}`);
   using folder = folderWith({ "1.json": shard(1), "2.json": shard(2) });
-  const { text } = await printed(() => merge([folder.path]));
+  const { text } = await captured(() => merge([folder.path]));
   assert.match(text, / simulate --nemesis-schedule random /);
   const current = JSON.parse(shard(2, ', "nemesisSchedule": "guaranteed"'));
   assert.ok(differenceBetween(JSON.parse(shard(1)), current));

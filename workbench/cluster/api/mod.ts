@@ -6,12 +6,12 @@
  */
 export { Random } from "@glomers/common/random";
 export {
-  describeLastReceived,
   involvesClient,
   Journal,
   type JournalEvent,
   journalLine,
   type JournalSink,
+  LastReceived,
   type Loss,
   Packet,
 } from "../network/journal.ts";

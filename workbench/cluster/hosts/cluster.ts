@@ -23,11 +23,10 @@ import {
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
 import { type Service } from "../network/services.ts";
+import { type NodeStep } from "../nemeses/fault_script.ts";
 
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;
-
-type NodeAction = "kill" | "start" | "pause" | "resume";
 
 /** A bound on the number of nodes that are down at a time. */
 interface KillLimit {
@@ -289,7 +288,7 @@ export class Cluster {
    * node's state that prevented the step
    */
   handle(
-    action: NodeAction,
+    action: NodeStep["do"],
     id: string,
     killKind: KillKind = "power-failure",
   ): string | undefined {

@@ -7,7 +7,7 @@
  */
 import { truncate } from "@glomers/common";
 import { type FaultyDisk } from "../disk/disk_fault.ts";
-import { describeLastReceived, type Packet } from "../network/journal.ts";
+import { LastReceived, type Packet } from "../network/journal.ts";
 import { type LogBudget } from "./output/log_limit.ts";
 import { NodeStderr } from "./output/node_stderr.ts";
 import { MAX_QUOTED_LINE, NodeStdout } from "./output/node_stdout.ts";
@@ -54,7 +54,7 @@ interface Exit {
 export class Supervisor {
   #starts = 0;
   #isRunning = false;
-  #lastReceived: Packet | undefined;
+  #lastReceived = new LastReceived();
   #stdout: NodeStdout | undefined;
   #stderr: NodeStderr | undefined;
 
@@ -80,7 +80,7 @@ export class Supervisor {
     );
     const stderr = new NodeStderr(host.log);
     this.#starts++;
-    this.#lastReceived = undefined;
+    this.#lastReceived = new LastReceived();
     this.#isRunning = true;
     this.#stdout = stdout;
     this.#stderr = stderr;
@@ -98,7 +98,7 @@ export class Supervisor {
 
   /** Records a delivery, in case the node gets stuck. */
   received(packet: Packet): void {
-    this.#lastReceived = packet;
+    this.#lastReceived.add(packet);
   }
 
   /** Records that a node in this process sent a message without printing it. */
@@ -196,7 +196,7 @@ export class Supervisor {
       this.#describeAbandonment(
         `it is stuck: ${activity} without waiting for input, a lock or a timer`,
       ),
-      describeLastReceived(this.#lastReceived),
+      this.#lastReceived.describe(this.id),
       "Virtual time advances only while all threads wait, so a busy loop cannot be simulated.",
     ];
     stuck(sentences.join(" ") + this.#logEvidence);

@@ -22,7 +22,7 @@ interface Step {
 }
 
 /** A step that acts on a node. */
-interface NodeStep extends Step {
+export interface NodeStep extends Step {
   readonly do: "kill" | "start" | "pause" | "resume";
   readonly node: string;
   /**

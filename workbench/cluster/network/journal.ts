@@ -359,9 +359,20 @@ export class Journal {
 /** The number of characters that are quoted from a stuck node's last message. */
 const MAX_QUOTED_BODY = 120;
 
-/** Returns a sentence about the last message that a stuck node received. */
-export function describeLastReceived(packet: Packet | undefined): string {
-  if (packet === undefined) return "It had not received any message.";
-  const body = truncate(packet.text, MAX_QUOTED_BODY);
-  return `The last message that it received was ${body} from ${packet.src}.`;
+/** Tracks the last message that each node received, in case it gets stuck. */
+export class LastReceived {
+  readonly #packets = new Map<string, Packet>();
+
+  /** Records a delivery. */
+  add(packet: Packet): void {
+    this.#packets.set(packet.dest, packet);
+  }
+
+  /** Returns a sentence about the last message that a stuck node received. */
+  describe(node: string): string {
+    const packet = this.#packets.get(node);
+    if (packet === undefined) return "It had not received any message.";
+    const body = truncate(packet.text, MAX_QUOTED_BODY);
+    return `The last message that it received was ${body} from ${packet.src}.`;
+  }
 }

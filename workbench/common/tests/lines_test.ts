@@ -23,9 +23,9 @@ Deno.test("lines: an incomplete line is buffered and available as rest", () => {
   const lines = new Lines();
   assert.deepEqual(lines.add(bytes("a\nbc")), ["a"]);
   assert.deepEqual(lines.add(bytes("d")), []);
-  assert.deepEqual([lines.rest, lines.restLength], ["bcd", 3]);
+  assert.equal(lines.rest, "bcd");
   assert.deepEqual(lines.add(bytes("\n")), ["bcd"]);
-  assert.deepEqual([lines.rest, lines.restLength], ["", 0]);
+  assert.equal(lines.rest, "");
 });
 
 Deno.test("lines: no module uses another line splitter, which might split at U+2028", () => {

@@ -26,7 +26,7 @@ export class LogLines {
    */
   add(bytes: Uint8Array): string[] {
     const lines = this.#lines.add(bytes);
-    return this.#lines.restLength > MAX_PENDING
+    return this.#lines.rest.length > MAX_PENDING
       ? [...lines, ...this.flush()]
       : lines;
   }

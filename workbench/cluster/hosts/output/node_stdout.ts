@@ -47,7 +47,7 @@ export class NodeStdout {
     if (this.#hasFailed) return;
     const lines = this.#lines.add(bytes);
     this.hasPrinted = true;
-    if (this.#lines.restLength > MAX_LINE) {
+    if (this.#lines.rest.length > MAX_LINE) {
       return this.#refuse(`printed a line longer than ${MAX_LINE} bytes`);
     }
     const second = Math.floor(this.now() / 1000);

@@ -20,8 +20,8 @@ import {
   simulateCommand,
 } from "@glomers/cli/commands";
 import { RunError } from "@glomers/common";
-import { codeOf } from "@glomers/test-support/system";
-import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { captured, codeOf } from "@glomers/test-support/system";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -83,7 +83,7 @@ Deno.test(
         `simulate -w ./max_register.ts --program ${program} ${simulated} ${more}`,
       );
     const simulateHere = (program: string, seeds: number) =>
-      printed(() =>
+      captured(() =>
         simulateCommand(
           `-w ${cwd}/max_register.ts --program ${cwd}/${program} ${simulated} --seeds ${seeds}`
             .split(" "),

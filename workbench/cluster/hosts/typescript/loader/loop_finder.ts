@@ -5,11 +5,7 @@
  * @module
  */
 import { basename } from "pathe";
-import {
-  describeLastReceived,
-  type JournalEvent,
-  type Packet,
-} from "../../../network/journal.ts";
+import { type JournalEvent, LastReceived } from "../../../network/journal.ts";
 import { type Breakpoints } from "./breakpoints.ts";
 import { type PauseSite } from "./pause_site.ts";
 import { ProgramError } from "./program_error.ts";
@@ -18,7 +14,7 @@ import { realNow } from "../../../clock/scheduler.ts";
 export class LoopFinder implements Breakpoints {
   /** The real time of each loop's first iteration since the run advanced. */
   readonly #began = new Map<string, number>();
-  readonly #lastReceived = new Map<string, Packet>();
+  readonly #lastReceived = new LastReceived();
   #node = "A node";
   #time = 0;
   /** The error that names the loop, once a loop has exceeded the limit. */
@@ -43,7 +39,7 @@ export class LoopFinder implements Breakpoints {
       this.found ??= new ProgramError(
         `${this.#node} was stopped because it was still stuck in the loop at ` +
           `${basename(file)}:${line} after ${this.limit / 1000} s. ${
-            describeLastReceived(this.#lastReceived.get(this.#node))
+            this.#lastReceived.describe(this.#node)
           } ` +
           "Check that the loop can end.",
         { file, line },
@@ -62,7 +58,7 @@ export class LoopFinder implements Breakpoints {
   onMessage({ type, packet }: JournalEvent): void {
     if (type !== "recv") return;
     this.#began.clear();
-    this.#lastReceived.set(packet.dest, packet);
+    this.#lastReceived.add(packet);
   }
 
   /** @throws {ProgramError} if a loop was ended, even if the program went on */

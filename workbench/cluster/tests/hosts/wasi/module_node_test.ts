@@ -11,8 +11,8 @@ import {
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
 import { parseRun } from "../../../options/flags/parse.ts";
 import { simulate as simulateRun } from "../../../run/run.ts";
-import { rejection } from "@glomers/test-support/system";
-import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { captured, rejection } from "@glomers/test-support/system";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions, needs, sized } from "@glomers/test-support";
 import { explainHashMismatch, NOT_DETERMINISTIC } from "@glomers/search/pool";
 
@@ -129,7 +129,7 @@ const program = nodeOf("go_node");
 const withDisk = nodeOf("go_disk");
 
 const simulate = (flags: string, node = program) =>
-  printed(() =>
+  captured(() =>
     simulateCommand(
       `--program ${node} ${flags}`.split(" "),
       new AbortController().signal,
