@@ -6,9 +6,10 @@ import { workloadSpecs } from "@glomers/cluster/workloads";
 import { number } from "@glomers/flags";
 import { type Node } from "@glomers/maelstrom";
 import { needs } from "@glomers/test-support";
-import { fuzz, simulate } from "../../api/testing.ts";
+import { fuzz, simulate, TestCluster } from "../../api/testing.ts";
 import { echoWith, errorOf, LOCAL_SET, programFile } from "./programs.ts";
 
+const LOADED_AT = Date.now();
 const ECHO = { workload: "echo", nodeCount: 2, timeLimit: 2 } as const;
 const echo = echoWith(() => {});
 
@@ -161,3 +162,17 @@ export default function set(node) {
     assert.match(message, /n1 → n0 state/);
   });
 }
+
+Deno.test("functions: a node may import a module at run time", async () => {
+  let imported: Promise<{ default: number }> | undefined;
+  const url = "data:text/javascript,export default 7";
+  const cluster = new TestCluster(() => void (imported = import(url)), {
+    nodes: 1,
+  });
+  await cluster.ready();
+  assert.equal((await imported)?.default, 7);
+});
+
+Deno.test("functions: the test after that import has the real clock", () => {
+  assert.ok(Date.now() >= LOADED_AT);
+});

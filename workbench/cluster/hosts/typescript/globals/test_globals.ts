@@ -8,7 +8,20 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { confineScopes, type NodeScope } from "./node_scope.ts";
 import { installTimeAndRandomness } from "./virtual_globals.ts";
 
-const scopes = new AsyncLocalStorage<NodeScope | undefined>();
+/**
+ * Creates a storage that is empty at the start of each test. After an `import()`,
+ * Deno 2.9 would otherwise start all later tests in the importer's context.
+ */
+export function storageForTests<T>(): AsyncLocalStorage<T | undefined> {
+  const storage = new AsyncLocalStorage<T | undefined>();
+  const runner:
+    | { name?: string; beforeEach?(hook: () => void): void }
+    | undefined = globalThis.Deno?.test;
+  runner?.beforeEach?.(() => storage.enterWith(undefined));
+  return storage;
+}
+
+const scopes = storageForTests<NodeScope>();
 
 /** Prepares the globals. Call this function before each simulation. */
 export function installTestGlobals(): void {

@@ -13,7 +13,10 @@ import timerPromises from "node:timers/promises";
 import { hostFeatures } from "../globals/host_features.ts";
 import { denoInvocation, processInvocation } from "../globals/invocation.ts";
 import { currentScope, type NodeScope } from "../globals/node_scope.ts";
-import { installTestGlobals } from "../globals/test_globals.ts";
+import {
+  installTestGlobals,
+  storageForTests,
+} from "../globals/test_globals.ts";
 import { virtualBuiltIns } from "../globals/virtual_built_ins.ts";
 import {
   installVirtualGlobals,
@@ -28,7 +31,7 @@ import {
 } from "./web_guard.ts";
 
 /** The handler of unhandled rejections, in the context of a run of a workload. */
-const runs = new AsyncLocalStorage<(reason: unknown) => void>();
+const runs = storageForTests<(reason: unknown) => void>();
 
 /** Returns the current scope, unless it is that of a `TestCluster`. */
 const guardedScope = (): NodeScope | undefined =>
