@@ -610,6 +610,8 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     ...Object.keys(compare.flags),
     "client-timeout",
     "data-dir",
+    "inspect-wait",
+    "allow-env",
     "allow-read",
     "allow-write", // disks
     // Options of the solutions, and of custom workloads in the docs.

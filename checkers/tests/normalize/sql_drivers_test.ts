@@ -202,8 +202,12 @@ Deno.test("SQL drivers: command tags are understood in a log in which no SELECT 
     status: op,
   }));
   const insert = { op: "INSERT", value: 10, status: "INSERT 0 1" };
+  const update = { op: "UPDATE", value: 11, status: "UPDATE 1" };
   const select = { op: "SELECT", row: null, status: "SELECT 0" };
-  assert.equal((await checked(logOf(begin, insert, commit))).valid, true);
+  assert.equal(
+    (await checked(logOf(begin, insert, commit, begin, update, commit))).valid,
+    true,
+  );
   assert.equal(
     (await checked(logOf(begin, insert, select, commit))).valid,
     false,

@@ -103,7 +103,7 @@ function parseBody(text: string): JournalBody | null {
   }
 }
 
-type JournaledRun = Pick<RunDocument, "messages" | "clients" | "operations">;
+type RunWithJournal = Pick<RunDocument, "messages" | "clients" | "operations">;
 
 const views = new WeakMap<RunDocument, JournalView>();
 
@@ -119,7 +119,7 @@ export class JournalView {
    * bodies are readable (see {@linkcode JournalMessage.isReadable}).
    */
   readonly isComplete: boolean;
-  readonly #run: JournaledRun;
+  readonly #run: RunWithJournal;
   readonly #bySender: ReadonlyMap<string, readonly JournalMessage[]>;
   readonly #byRecipient: ReadonlyMap<string, readonly JournalMessage[]>;
   readonly #byLink: ReadonlyMap<string, readonly JournalMessage[]>;
@@ -130,7 +130,7 @@ export class JournalView {
     return views.getOrInsertComputed(run, () => new JournalView(run));
   }
 
-  constructor(run: JournaledRun) {
+  constructor(run: RunWithJournal) {
     const { messages } = run;
     this.#run = run;
     this.messages = messages === undefined ? [] : Array.from(
@@ -257,7 +257,7 @@ export function sentDuring(
  * counts as truncated if it ends before the last successful operation began.
  */
 function isComplete(
-  run: JournaledRun,
+  run: RunWithJournal,
   messages: readonly JournalMessage[],
 ): boolean {
   const last = messages.at(-1);

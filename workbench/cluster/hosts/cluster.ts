@@ -13,7 +13,7 @@ import {
   type GrudgeKind,
   Network,
 } from "../network/network.ts";
-import { type NodeHost } from "./node_host.ts";
+import { type NodeAction, type NodeHost } from "./node_host.ts";
 import { RunError } from "@glomers/common";
 import {
   type MalformedReply,
@@ -23,7 +23,6 @@ import {
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
 import { type Service } from "../network/services.ts";
-import { type NodeStep } from "../nemeses/fault_script.ts";
 
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;
@@ -288,7 +287,7 @@ export class Cluster {
    * node's state that prevented the step
    */
   handle(
-    action: NodeStep["do"],
+    action: NodeAction,
     id: string,
     killKind: KillKind = "power-failure",
   ): string | undefined {

@@ -12,6 +12,7 @@
 import { truncate } from "@glomers/common";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { isKillKind, type KillKind } from "../disk/kill_kind.ts";
+import { type NodeAction } from "../hosts/node_host.ts";
 
 /** The maximum length of a value that an error message quotes. */
 const MAX_VALUE_LENGTH = 60;
@@ -22,8 +23,8 @@ interface Step {
 }
 
 /** A step that acts on a node. */
-export interface NodeStep extends Step {
-  readonly do: "kill" | "start" | "pause" | "resume";
+interface NodeStep extends Step {
+  readonly do: NodeAction;
   readonly node: string;
   /**
    * For a `kill` step, whether to simulate a process crash or a power failure.

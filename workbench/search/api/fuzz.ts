@@ -17,8 +17,6 @@ export {
   type SavedFailure,
 } from "../fuzz/saved/format.ts";
 export { restoreFailure } from "../fuzz/saved/restore.ts";
-export { FailureRetry, takeTurns } from "../fuzz/saved/retry.ts";
 export { withScript } from "../shrink/failing_run.ts";
 export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
-export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";
-export { Startups } from "../fuzz/startups.ts";
+export { type Range, type Totals } from "../fuzz/statistics.ts";

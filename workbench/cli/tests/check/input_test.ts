@@ -9,7 +9,7 @@ const page = Deno.readTextFileSync(
 
 /** Returns a folder that holds the page's example as `kv.csv`. */
 function deskWithExample(): CheckFolder {
-  const [, table] = /```csv\n(.*?)\n```/s.exec(page) ?? [];
+  const [, table] = /```csv\n(client,verb.*?)\n```/s.exec(page) ?? [];
   return new CheckFolder().write("kv.csv", table);
 }
 
