@@ -49,16 +49,6 @@ const costRows = (
   named(area, `${work}: peak memory`),
 ];
 
-/** Selects the results of fuzzing one protocol. */
-function rateRows(area: string): Selection[] {
-  return [
-    "failures per CPU second",
-    "bugs found within 30 CPU s",
-    "false alarms",
-  ]
-    .map((figure) => named(area, figure));
-}
-
 /** A way to run broadcast.ts: a pattern for the names of its rows, and a label. */
 type Setting = readonly [pattern: string, label: string];
 
@@ -124,8 +114,10 @@ export const documented: readonly Section[] = [
     title: "Solutions and those of other authors",
     method:
       "Our figures are medians of 11 seeds, from fly.io's commands in the " +
-      "simulator. [The other figures](#sources) come from Maelstrom, on " +
-      "which [ours differ from these](../results.md#on-maelstrom).",
+      "simulator with Maelstrom's timing. [The other figures](#sources) come from Maelstrom, on " +
+      "which [ours differ from these](../results.md#on-maelstrom). The figure " +
+      "for 5c probably comes from Maelstrom 0.2.3, whose clients reassign their " +
+      "keys eight times as often, so it is not strictly comparable.",
     selections: [
       messagesRow("1"),
       messagesRow("2"),
@@ -139,55 +131,10 @@ export const documented: readonly Section[] = [
     ],
   },
   {
-    title: "Solutions under load",
-    method: "The first figure is simulated, and the second is the elapsed " +
-      "time of transactions at 1,000 requests per second.",
-    selections: [
-      [
-        "broadcast_scale",
-        /^400 nodes: most/,
-        "broadcast, 400 nodes: maximum peers per node",
-      ],
-      ["txn", /^6c .*p99/, "6c, real processes: 99th percentile latency"],
-    ],
-  },
-  {
-    title: "Slow networks",
-    method: "Three simulated nodes serve 50 requests per second, with " +
-      "exponentially distributed latency of the given mean. [Late " +
-      "replies](../solutions.md#late-replies) can break a run on " +
-      "Maelstrom.",
-    selections: ["g-counter at 1000 ms", "kafka at 500 ms"].flatMap((
-      setting,
-    ) =>
-      [
-        "late replies",
-        "requests that did not succeed",
-        "runs that end during a service request",
-      ]
-        .map((
-          figure,
-        ): Selection => [
-          "slow_networks",
-          new RegExp(`^${setting}: ${figure}`),
-          `${setting}, 100 seeds: ${figure}`,
-        ])
-    ),
-  },
-  {
-    title: "Node library",
-    method: "Requests are piped through `echo.ts`, and the shortest elapsed " +
-      "time of several runs counts. The bare loop reads, parses and " +
-      "prints in Deno without the library.",
-    selections: [
-      ["library", /^200,000 echoes, .* bare/, "200,000 echo requests"],
-      ["library", /^request to reply/, "median round trip of one request"],
-      ["library", /init_ok/, "time from process start to `init_ok`"],
-    ],
-  },
-  {
     title: "Node library and Maelstrom's Go library",
-    method: "The same requests are piped through an echo node in Go.",
+    method:
+      "Requests are piped through `echo.ts` and through an echo node in Go. " +
+      "The shortest elapsed time of several runs counts.",
     selections: [
       ["library", /^200,000 echoes, .* Go/, "200,000 echo requests"],
     ],
@@ -362,109 +309,24 @@ export const documented: readonly Section[] = [
     ],
   },
   {
-    title: "Simulation",
-    method: "Each row measures the whole command once.",
-    selections: [
-      [
-        "simulate",
-        /^3d, the whole/,
-        "the whole `simulate` command for 3d: CPU time",
-      ],
-      [
-        "kafka_long_run",
-        /^30 minutes/,
-        "30 minutes of Kafka at 1,000 requests per second: peak memory",
-      ],
-    ],
-  },
-  {
-    title: "Overhead of the fuzzer and the tracer",
-    method: "The minimal simulator runs the same program 1,500 times with a " +
-      "disk, partitions, restarts and a linearizability check, and " +
-      "does nothing else. The cost of a start is derived from runs " +
-      "with one node and with 25.",
-    selections: [
-      [
-        "speed",
-        /^fuzzing/,
-        "`fuzz` on a plain Raft: messages per CPU second (higher is better)",
-      ],
-      ["speed", /start to init_ok/, "a traced Python node's start: CPU time"],
-    ],
-  },
-  {
-    title: "A traced message",
-    method: "A trivial C node makes four system calls per message. Its cost " +
-      "is divided by that of one stop in a minimal tracer, and the " +
-      "lowest of three runs counts. The target is 7.",
-    selections: [named("tracer", "a message of four system calls: CPU time")],
-  },
-  {
     title: "Traced executables",
     method: "Five nodes of a small program run 30 simulated seconds of " +
       "broadcast. That time is divided by the time that the simulation " +
       "takes, including the start of the nodes, so higher is better. The " +
-      "fastest of three runs counts. This load is light; the next section " +
-      "has ordinary nodes at fly.io's rates.",
+      "fastest of three runs counts. This load is light. At 1,000 requests " +
+      "per second, a simulation can be slower than real time.",
     selections: ["Python", "Node.js", "Go", "Rust", "Java"].map((runtime) =>
       named("tracer", `broadcast, five nodes in ${runtime}`)
     ),
   },
   {
-    title: "Checks of Go answers",
-    method: "Ordinary answers with Maelstrom's Go library pass their stages " +
-      "after an edit. The wall time includes both builds and the check for " +
-      "races. Each figure is the median of three runs.",
-    selections: [
-      ...["3c", "3d", "4", "5b", "6b", "7b"].map((id) => `the check of ${id}`),
-      "all six checks",
-      "simulating fly.io's 6b",
-    ].map((figure) => named("stages", figure)),
-  },
-  {
-    title: "The first command",
-    method:
-      "The README's `fuzz` example runs twice in a new clone, with Deno " +
-      "installed. The first run includes downloads from a nearby npm mirror. " +
-      "Each figure is the median wall time of three clones.",
-    selections: ["the first run", "the second run", "cold against warm"]
-      .map((figure) => named("first_command", figure)),
-  },
-  {
     title: "Fuzzing",
-    method: "Bugs are planted one at a time in six protocols, on which the " +
-      "fuzzer was tuned. A search continues after a failure, and the rate " +
-      "is the geometric mean over the bugs, so higher is better. A false " +
-      "alarm is a failure of the correct program.",
-    selections: rateRows("fuzzing"),
-  },
-  {
-    title: "Fuzzing held-out protocols",
-    method: "The same method is applied to two protocols on which the fuzzer " +
-      "was not tuned. A bug counts as found if two of three searches find it.",
-    selections: rateRows("fuzzing_held_out"),
-  },
-  {
-    title: "Fuzzing an executable",
-    method: "A native Go node around etcd's Raft library has mistakes in the " +
-      "integration. One counts as found if three of five searches find it.",
-    selections: ["bugs found within 120 CPU s", "false alarms"]
-      .map((figure) => named("fuzzing_etcd", `etcd's Raft: ${figure}`)),
-  },
-  {
-    title: "Fuzzing our solutions",
-    method: "The solutions reveal their state to the fuzzer, which was " +
-      "tuned on these bugs. Startup is not counted.",
-    selections: [
-      "mutants of our solutions",
-      "subtle bugs in our Raft",
-    ]
-      .map((
-        bugs,
-      ): Selection => [
-        "fuzzing_mutants",
-        new RegExp(`^${bugs}`),
-        `${bugs} found within 30 CPU s`,
-      ]),
+    method: "Bugs are planted one at a time in two protocols on which the " +
+      "fuzzer was not tuned. A bug counts as found if two of three searches " +
+      "find it, which depends on the speed of the machine. A false alarm is " +
+      "a failure of the correct program.",
+    selections: ["bugs found within 30 CPU s", "false alarms"].map((figure) =>
+      named("fuzzing_held_out", figure)
+    ),
   },
 ];

@@ -4,11 +4,13 @@
  * @module
  */
 import { median } from "@glomers/checkers/history";
-import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
-import { challenges, runArguments } from "@glomers/cluster/workloads";
+import { challenges } from "@glomers/cluster/workloads";
 import { noTarget, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { findStage } from "@glomers/exercises";
+import { simulatedFlyIoFlags } from "@glomers/search/exercises";
 
 const STAGES = ["1", "2", "3d", "4", "5c", "6c"];
 const SEEDS = 11;
@@ -17,11 +19,8 @@ export async function* rows(): AsyncGenerator<Row> {
   for (const challenge of challenges.filter(({ id }) => STAGES.includes(id))) {
     const { id, script } = challenge;
     const { default: program } = await import(`../../${script}`);
-    const options = parseTestOptions([
-      ...runArguments(challenge, "full"),
-      "--bin",
-      script,
-    ]);
+    const flags = simulatedFlyIoFlags(findStage(id)!.stage);
+    const options = parseRun(`${flags} --program ${script}`.split(" "));
     const counts: number[] = [];
     for (let i = 0; i < SEEDS; i++) {
       const result = await simulate(

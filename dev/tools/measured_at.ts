@@ -10,7 +10,7 @@ export function measuredAt(): string {
   const changelog = Deno.readTextFileSync(
     new URL("../../CHANGELOG.md", import.meta.url),
   );
-  const hasChanges = /^## Unreleased\n+###/m.test(changelog);
+  const hasChanges = /^## Unreleased\n+(###|-)/m.test(changelog);
   return `version ${manifest.version}${
     hasChanges ? " with later changes" : ""
   }`;

@@ -22,7 +22,7 @@ import {
   summarizeRates,
 } from "./rate_summary.ts";
 
-const BASELINE = "126f4e3e";
+const BASELINE = "a860d343";
 /** A release may lose at most a fifth of its speed; see dev/releasing.md. */
 const MIN_RATIO = 0.8;
 
@@ -116,33 +116,27 @@ function* rateRows(area: string, bugs: readonly BugSamples[]): Generator<Row> {
   const { rates, interval, found, only } = summarizeRates(bugs);
   const range = interval.map((bound) => bound.toFixed(2)).join(" to ");
   const caveat = `95% interval of the ratio: ${range}`;
-  yield {
-    ...atLeast(MIN_RATIO, {
-      area,
-      figure: "failures per CPU second",
-      value: rates.ours / rates.theirs,
-      unit: `times ${BASELINE}`,
-      peer: caveat,
-      sides: {
-        ours: rates.ours.toFixed(2),
-        theirs: `${BASELINE}: ${rates.theirs.toFixed(2)}`,
-      },
-    }),
-    caveat,
-  };
+  yield atLeast(MIN_RATIO, {
+    area,
+    figure: "failures per CPU second",
+    value: rates.ours / rates.theirs,
+    unit: `times ${BASELINE}`,
+    peer: caveat,
+    sides: {
+      ours: rates.ours.toFixed(2),
+      theirs: `${BASELINE}: ${rates.theirs.toFixed(2)}`,
+    },
+  });
   const list = (names: readonly string[]) => names.join(", ") || "none";
   const others = `${BASELINE}: ${found.theirs}; ` +
     `only there: ${list(only.theirs)}; only here: ${list(only.ours)}`;
-  yield {
-    ...atLeast(Math.ceil(0.9 * bugs.length), {
-      area,
-      figure: `bugs found within ${LIMIT} CPU s`,
-      value: found.ours,
-      unit: `of ${bugs.length}`,
-      peer: others,
-    }),
-    caveat: others,
-  };
+  yield atLeast(Math.ceil(0.9 * bugs.length), {
+    area,
+    figure: `bugs found within ${LIMIT} CPU s`,
+    value: found.ours,
+    unit: `of ${bugs.length}`,
+    peer: others,
+  });
 }
 
 export async function* rows(area: keyof typeof SUITES): AsyncGenerator<Row> {

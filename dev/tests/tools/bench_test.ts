@@ -38,30 +38,29 @@ Deno.test("bench: a ratio passes only up to its limit", () => {
   assert.deepEqual([memory.value, memory.pass], [3, false]);
 });
 
-const OLD_PAGE = "## Solutions under load\n\nold solutions\n\n" +
-  "## Simulation\n\nold simulation\n";
+const OLD_PAGE =
+  "## Traced executables\n\nold tracer\n\n## Fuzzing\n\nold fuzzing\n";
 
-const simulationRows: readonly Row[] = [
-  ["simulate", "3d, the whole command"],
-  ["simulate", "5b, the whole command"],
-  ["kafka_long_run", "30 minutes of Kafka"],
+const fuzzingRows: readonly Row[] = [
+  ["fuzzing_held_out", "bugs found within 30 CPU s"],
+  ["fuzzing_held_out", "false alarms"],
 ].map(([area, figure]) =>
-  noTarget({ area, figure, value: 1234, unit: "s", peer: "" })
+  noTarget({ area, figure, value: 1234, unit: "runs", peer: "" })
 );
 
 Deno.test("bench: an update replaces the measured section and keeps the others", () => {
-  const page = updatePage(OLD_PAGE, simulationRows, assert.fail);
-  assert.match(page, /old solutions/);
-  assert.doesNotMatch(page, /old simulation/);
-  assert.match(page, /for 3d: CPU time +\| 1,234 s/);
+  const page = updatePage(OLD_PAGE, fuzzingRows, assert.fail);
+  assert.match(page, /old tracer/);
+  assert.doesNotMatch(page, /old fuzzing/);
+  assert.match(page, /false alarms +\| 1,234 runs/);
 });
 
 Deno.test("bench: a section names its machine only if the rest of the page has another", () => {
   const origins = (page: string) => page.match(/at version/g)?.length;
-  const page = updatePage("", simulationRows, assert.fail);
-  assert.equal(origins(updatePage(page, simulationRows, assert.fail)), 1);
+  const page = updatePage("", fuzzingRows, assert.fail);
+  assert.equal(origins(updatePage(page, fuzzingRows, assert.fail)), 1);
   const elsewhere = page.replace(/\d+ cores/, "999\ncores");
-  const mixed = updatePage(elsewhere, simulationRows, assert.fail);
+  const mixed = updatePage(elsewhere, fuzzingRows, assert.fail);
   assert.equal(origins(mixed), 2);
   assert.match(mixed, /otherwise, .* 999 cores/);
 });
@@ -70,12 +69,12 @@ Deno.test("bench: a section that was measured in part is kept, with a warning", 
   const warnings: string[] = [];
   const page = updatePage(
     OLD_PAGE,
-    simulationRows.slice(1),
+    fuzzingRows.slice(1),
     (message) => warnings.push(message),
   );
-  assert.match(page, /old simulation/);
+  assert.match(page, /old fuzzing/);
   assert.equal(warnings.length, 1);
-  assert.match(warnings[0], /"Simulation" was not updated/);
+  assert.match(warnings[0], /"Fuzzing" was not updated/);
 });
 
 Deno.test("bench: the page shows both sides of an unfavorable ratio", () => {
