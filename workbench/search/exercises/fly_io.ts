@@ -26,7 +26,7 @@ const MAX_TRACED_REQUESTS = 200;
 /**
  * The shortest latency, in ms. Messages between real processes take time even
  * without `--latency`, so fly.io's test finds races that instant delivery hides.
- * This is half of a round trip to a service on Maelstrom; see docs/differences.md.
+ * This is half of a round trip to a service on Maelstrom; see dev/testing.md.
  */
 const MIN_LATENCY = 0.08;
 /**
