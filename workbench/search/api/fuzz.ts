@@ -19,4 +19,4 @@ export {
 export { restoreFailure } from "../fuzz/saved/restore.ts";
 export { withScript } from "../shrink/failing_run.ts";
 export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
-export { type Range, type Totals } from "../fuzz/statistics.ts";
+export { type Range, type Totals } from "../fuzz/search_result.ts";

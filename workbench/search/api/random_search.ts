@@ -13,6 +13,6 @@ export {
   type FailedRun,
   keepFailure,
   readSavedFiles,
-  savedFlags,
 } from "../fuzz/saved/saved_files.ts";
 export { mayStart, type SearchSettings } from "../fuzz/search_settings.ts";
+export { savedFlags } from "../fuzz/saved/saved_flags.ts";

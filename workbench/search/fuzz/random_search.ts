@@ -10,7 +10,7 @@ import { unknownAtLimit } from "../confirm_failure.ts";
 import { untilInterrupted } from "../seeds.ts";
 import { type SeedJob } from "../verdict.ts";
 import { fuzz, isFailure } from "./fuzzer.ts";
-import { gapOf, retrySaved, type SavedOutcome } from "./saved/retry_saved.ts";
+import { gapOf, retrySaved } from "./saved/retry_saved.ts";
 import { type SavedFile } from "./saved/saved_files.ts";
 import {
   mayStart,
@@ -19,15 +19,11 @@ import {
 } from "./search_settings.ts";
 import { type SearchSpace } from "./search_space.ts";
 import { Startups } from "./startups.ts";
-import { Statistics, type Totals } from "./statistics.ts";
+import { Statistics } from "./statistics.ts";
+import { type SearchNotes } from "./search_result.ts";
 
 /** The extent of a search. */
-export interface Coverage extends Pick<Statistics, "gap" | "notes"> {
-  readonly totals: Totals;
-  /** The claimed nemeses that had no effect in any run. */
-  readonly missingFaults: readonly string[];
-  readonly savedFailures: readonly SavedOutcome[];
-}
+export type Coverage = SearchNotes & Pick<Statistics, "totals" | "gap">;
 
 /** Returns the verdict of a search that has a gap, as a sentence. */
 export const formatGap = (reason: string): string =>

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun, standingFaultsOf } from "@glomers/cluster/options";
 import { counted } from "@glomers/common";
 import { type FailingRun, stepsOf, withScript } from "../shrink/failing_run.ts";
 import { type FuzzResult, isFailure } from "./fuzzer.ts";
 import { UncheckedRuns } from "./unchecked_runs.ts";
 import { basename } from "pathe";
-import { addApplied, type AppliedChecks } from "@glomers/checkers/run";
+import { addApplied } from "@glomers/checkers/run";
 import { OCCASIONAL_CHECKS } from "./search_space.ts";
+import { type Totals } from "./search_result.ts";
 
 /**
  * The share of unchecked runs from which a search has no verdict, and a margin in
@@ -34,42 +34,6 @@ const measures = {
   rate: (run: SimulatedRun) => run.rate,
   latency: (run: SimulatedRun) => run.latencyMs,
 };
-
-/** The lowest and the highest value of a setting. */
-export type Range = readonly [min: number, max: number];
-
-/** The totals of a search. */
-export interface Totals {
-  runs: number;
-  /**
-   * The number of runs whose history was checked completely and had no anomaly.
-   */
-  validRuns: number;
-  failedRuns: number;
-  /** The number of uncaught exceptions, if there were any. */
-  uncaughtExceptions?: number;
-  /** The number of requests of each type, and how many of them succeeded. */
-  readonly requests: Record<string, { count: number; okCount: number }>;
-  /**
-   * The number of runs that checked `--recovers-within` or `--availability`.
-   */
-  livenessRuns: number;
-  /** How often each requested check applied in all runs. */
-  appliedChecks?: AppliedChecks;
-  operations: number;
-  messages: number;
-  /** The number of faults of the adversary and of scripts, by kind of step. */
-  readonly steps: Partial<Record<FaultStep["do"], number>>;
-  /** The number of faults of one-way and custom nemeses. */
-  otherFaults: number;
-  /** The number of runs with each such nemesis or standing fault, by its name. */
-  readonly runsWith: Record<string, number>;
-  readonly ranges: Partial<Record<keyof typeof measures, Range>>;
-  /** The number of distinct sequences of three events at a node. */
-  behaviors: number;
-  /** The number of the last run that reached a new behavior. */
-  lastNewBehavior: number;
-}
 
 export class Statistics {
   readonly totals: Totals = {

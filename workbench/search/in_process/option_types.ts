@@ -7,7 +7,7 @@ import type { FaultStep } from "@glomers/cluster/faults";
 import type { OPTION_ROLES, OPTION_TABLE } from "@glomers/cluster/options";
 import type { BuiltInWorkloads, Workload } from "@glomers/cluster/workloads";
 import type { Camel } from "@glomers/flags";
-import type { savedFlags } from "../fuzz/saved/saved_files.ts";
+import type { savedFlags } from "../fuzz/saved/saved_flags.ts";
 import type { ShrinkLimits } from "../shrink/shrink_flags.ts";
 
 type Row = typeof OPTION_TABLE[keyof typeof OPTION_TABLE];

@@ -6,19 +6,20 @@
 import type { Explanation } from "@glomers/analysis/explanation";
 import type { Finding } from "@glomers/checkers/findings";
 import type { RunFigures, TestResult } from "@glomers/cluster";
-import type { Coverage } from "../fuzz/random_search.ts";
-import type { Totals } from "../fuzz/statistics.ts";
-import type { Verdict } from "../verdict.ts";
+import type { SearchNotes, Totals } from "../fuzz/search_result.ts";
 import type { SimulateOptions } from "./option_types.ts";
 
 // The manual documents these fields with the commands' `--json`.
 
 /** @ignore */
-type SearchFields = Readonly<Totals> & Omit<Coverage, "totals" | "gap">;
+type SearchFields = Readonly<Totals> & SearchNotes;
 /** @ignore */
 type RunFields =
-  & Pick<TestResult, "operations" | "net" | "notes">
-  & Pick<Verdict, "missingFaults" | "uncaughtExceptions" | "asMaelstrom">
+  & Pick<
+    TestResult,
+    "operations" | "net" | "notes" | "missingFaults" | "asMaelstrom"
+  >
+  & Pick<Totals, "uncaughtExceptions">
   & {
     /** The figures. In a run without operations, `msgsPerOp` is NaN. */
     readonly figures: RunFigures & { readonly msgsPerOp: number };

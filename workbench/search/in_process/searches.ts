@@ -29,7 +29,6 @@ import {
   folderOf,
   keepFailure,
   readSavedFiles,
-  savedFlags,
   type SavedOptions,
 } from "../fuzz/saved/saved_files.ts";
 import { describeSharedModules } from "../pool/shared_modules.ts";
@@ -47,6 +46,7 @@ import {
 } from "./options.ts";
 import { type FuzzResult, type RunResult, SimulationError } from "./results.ts";
 import { TestRunner } from "./runner.ts";
+import { savedFlags } from "../fuzz/saved/saved_flags.ts";
 
 const DEFAULT_RUNS = 100;
 

@@ -10,20 +10,10 @@ import { type SearchHost, type SearchSettings } from "../search_settings.ts";
 import { restoreFailure } from "./restore.ts";
 import { FailureRetry, takeTurns } from "./retry.ts";
 import { type FailedRun, type SavedFile } from "./saved_files.ts";
+import { type SavedOutcome } from "../search_result.ts";
 
 /** The share of `--duration` after which the random search gets the rest. */
 const DURATION_SHARE = 0.8;
-
-/** The result for one saved failure, as `--json` prints it. */
-export interface SavedOutcome {
-  readonly file: string;
-  readonly status: "failed" | "passed" | "unknown" | "skipped";
-  /** Whether the status is unknown only because the original run cannot be repeated. */
-  readonly isOutdated?: true;
-  readonly runs: number;
-  /** Sentences about the ways in which the test was incomplete. */
-  readonly notes: readonly string[];
-}
 
 /** The results of trying all saved failures. */
 export interface SavedResults {

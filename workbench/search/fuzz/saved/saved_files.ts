@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, parse } from "pathe";
-import { quoted, text, toggle, UsageError, type Values } from "@glomers/flags";
+import { quoted, UsageError, type Values } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
 import {
   formatSavedFailure,
@@ -24,22 +24,7 @@ import { type FailingRun } from "../../shrink/failing_run.ts";
 import { type SeedJob, type Verdict } from "../../verdict.ts";
 import { type SearchSpace } from "../search_space.ts";
 import { captureFailure } from "./capture.ts";
-
-/** The default folder that has a folder of saved failures for each workload. */
-const FAILURES_ROOT = "testdata/glomers";
-
-export const savedFlags = {
-  "save-failure": toggle(
-    "keep a failure as a test, in a file that later searches try first",
-    "[saved failures](testing.md#keep-a-failure-as-a-test)",
-  ),
-  "failures-dir": text({
-    value: "DIR",
-    help: "folder of the saved failures",
-    defaultText: `\`${FAILURES_ROOT}/WORKLOAD\``,
-  }),
-  "skip-saved": toggle("do not try the saved failures"),
-};
+import { FAILURES_ROOT, type savedFlags } from "./saved_flags.ts";
 
 /** A search space, with the values of those flags. */
 export interface SavedOptions extends Values<typeof savedFlags> {

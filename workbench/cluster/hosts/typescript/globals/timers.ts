@@ -128,6 +128,7 @@ class Timeout {
     return this.#hasRef;
   }
 
+  /** @internal The published types must compile without this symbol. */
   [Symbol.dispose](): void {
     this.close();
   }
