@@ -113,7 +113,8 @@ export class NodeScope {
   /** Makes the globals act on this scope. */
   enter(): void {
     if (current === this) return;
-    NodeScope.leave();
+    // A bundle would rename this class in stack traces if it used its own name.
+    if (current !== undefined) current.#variables?.hide();
     current = this;
     this.#variables?.restore();
   }

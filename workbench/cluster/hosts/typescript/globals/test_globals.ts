@@ -12,7 +12,7 @@ import { installTimeAndRandomness } from "./virtual_globals.ts";
  * Creates a storage that is empty at the start of each test. After an `import()`,
  * Deno 2.9 would otherwise start all later tests in the importer's context.
  */
-export function storageForTests<T>(): AsyncLocalStorage<T | undefined> {
+function storageForTests<T>(): AsyncLocalStorage<T | undefined> {
   const storage = new AsyncLocalStorage<T | undefined>();
   const runner:
     | { name?: string; beforeEach?(hook: () => void): void }
@@ -22,6 +22,25 @@ export function storageForTests<T>(): AsyncLocalStorage<T | undefined> {
 }
 
 const scopes = storageForTests<NodeScope>();
+
+/** The handler of unhandled rejections, in the context of a run of a workload. */
+export const runs = storageForTests<(reason: unknown) => void>();
+
+/**
+ * Passes a rejection to its run, and returns whether it has one. Deno and Node.js
+ * both report a rejection in the context of its promise.
+ */
+export function catchRejection(reason: unknown): boolean {
+  runs.getStore()?.(reason);
+  return runs.getStore() !== undefined;
+}
+
+// This listener must precede the one that Deno's `node:test` adds with its first test.
+globalThis.addEventListener?.("unhandledrejection", (event) => {
+  if (!catchRejection(event.reason)) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+}, { capture: true });
 
 /** Prepares the globals. Call this function before each simulation. */
 export function installTestGlobals(): void {

@@ -14,8 +14,9 @@ import { hostFeatures } from "../globals/host_features.ts";
 import { denoInvocation, processInvocation } from "../globals/invocation.ts";
 import { currentScope, type NodeScope } from "../globals/node_scope.ts";
 import {
+  catchRejection,
   installTestGlobals,
-  storageForTests,
+  runs,
 } from "../globals/test_globals.ts";
 import { virtualBuiltIns } from "../globals/virtual_built_ins.ts";
 import {
@@ -29,9 +30,6 @@ import {
   subtleCrypto,
   SYNCHRONOUS_CRYPTO,
 } from "./web_guard.ts";
-
-/** The handler of unhandled rejections, in the context of a run of a workload. */
-const runs = storageForTests<(reason: unknown) => void>();
 
 /** Returns the current scope, unless it is that of a `TestCluster`. */
 const guardedScope = (): NodeScope | undefined =>
@@ -65,7 +63,7 @@ export function installTestGuard(): void {
   connectFunctions(timers, builtIns["node:timers"]);
   connectFunctions(timerPromises, builtIns["node:timers/promises"]);
   syncBuiltinESMExports();
-  catchRejections();
+  if (globalThis.Deno === undefined) catchRejectionsInNode();
 }
 
 /** Performs a run under the guards, and keeps its rejections from the runner. */
@@ -126,22 +124,10 @@ function connectProcess(): void {
   );
 }
 
-/** Both runtimes report a rejection in the context of its promise. */
-function catchRejections(): void {
-  const isCaught = (reason: unknown): boolean => {
-    runs.getStore()?.(reason);
-    return runs.getStore() !== undefined;
-  };
-  if (globalThis.Deno !== undefined) {
-    return addEventListener("unhandledrejection", (event) => {
-      if (!isCaught(event.reason)) return;
-      event.preventDefault();
-      event.stopImmediatePropagation();
-    }, { capture: true });
-  }
+function catchRejectionsInNode(): void {
   // A listener could not keep the event from the runner's own listener.
   const { emit } = process;
   process.emit = (...args: unknown[]) =>
-    args[0] === "unhandledRejection" && isCaught(args[1]) ||
+    args[0] === "unhandledRejection" && catchRejection(args[1]) ||
     Reflect.apply(emit, process, args);
 }
