@@ -74,7 +74,14 @@ testPage("project: the answers work outside the browser", async (t) => {
   await t.step("the other files and all modes are those of new", async () => {
     using learner = new Learner("typescript");
     const own = "-x echo.ts -x broadcast.ts -x kafka.ts -x glomers.json";
-    await succeed(`diff -r -x .github ${own} . "${learner.root}"`, root);
+    // These files refer to an installation, which the browser does not have.
+    const installed = "-x .github -x deno.json -x echo_test.ts";
+    await succeed(`diff -r ${installed} ${own} . "${learner.root}"`, root);
+    const { tasks: _, ...config } = JSON.parse(
+      await succeed("cat deno.json", learner.root),
+    );
+    delete config.imports["glomers/testing"];
+    assert.deepEqual(JSON.parse(await succeed("cat deno.json", root)), config);
     const executables = "find . -type f -perm -100 | sort";
     assert.equal(
       await succeed(executables, root),
