@@ -1,6 +1,6 @@
 /**
  * Measures how long a user waits: for the checks of ordinary Go answers, and for
- * the first command in a new clone. An earlier release runs in turn with this
+ * the first command in a new clone. The last release runs in turn with this
  * version, so that both meet the same load. It is read from Git's history.
  *
  * @module
@@ -14,8 +14,11 @@ import { findStage } from "@glomers/exercises";
 import { flyIoFlags } from "@glomers/search/exercises";
 import { folderWith } from "@glomers/test-support/system";
 import { atMost, noTarget, type Row } from "./row.ts";
+import { RELEASES } from "@glomers/solutions/releases";
 
-const BASELINE = "126f4e3e";
+const BASELINE = RELEASES[RELEASES.length - 1];
+/** The slowdown beyond which a release must give a reason. */
+const MAX_RATIO = 1.2;
 const STAGES = ["3c", "3d", "4", "5b", "6b", "7b"];
 /** The number of measurements of which the median counts. */
 const ROUNDS = 3;
@@ -108,7 +111,7 @@ export async function* stageRows(): AsyncGenerator<Row> {
     totals = totals.map((total, i) => total + times[i]);
     yield noTarget(ratio("stages", `the check of ${id}`, times));
   }
-  yield atMost(0.6, ratio("stages", "all six checks", totals));
+  yield atMost(MAX_RATIO, ratio("stages", "all six checks", totals));
   const flags = `${
     flyIoFlags(findStage("6b")!.stage)
   } --bin bin/txn --seed a --no-report`;
@@ -137,7 +140,7 @@ export async function* firstCommandRows(): AsyncGenerator<Row> {
   });
   const area = "first_command";
   yield noTarget(ratio(area, "the first run", [first, oldFirst]));
-  yield atMost(1, ratio(area, "the second run", [second, oldSecond]));
+  yield atMost(MAX_RATIO, ratio(area, "the second run", [second, oldSecond]));
   yield atMost(
     2,
     ratio(area, "cold against warm", [first, second], "the second run"),
