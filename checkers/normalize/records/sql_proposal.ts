@@ -146,19 +146,33 @@ export function proposeEntries(
     return versions(writes, written).intersection(versions(reads, returned))
       .size;
   }
+  const isCount = (name: string): boolean =>
+    /^(n|rc|cnt)$|row|count|affect|chang/i.test(name) &&
+    cells(writes, name).map(looseText).includes("1") &&
+    cells(writes, name).every((cell) => /^(-1|[012])$/.test(looseText(cell)));
+  const isUnique = (name: string): boolean =>
+    distinct(writes, name) === writes.length;
+  const mayBeValue = (name: string): boolean =>
+    isOnlyData(name) && (!isCount(name) || isUnique(name)) &&
+    cells(writes, name).every((cell) =>
+      isScalar(cell) && !/^(insert|update) /i.test(looseText(cell))
+    );
+  const isReadBack = (name: string): boolean =>
+    columns.some((other) => echoes(name, other) > 0);
   const value = assign(
     ["value"],
     writes,
-    (name) =>
-      isOnlyData(name) && cells(writes, name).every((cell) =>
-        isScalar(cell) && !/^(insert|update) /i.test(looseText(cell))
-      ) &&
-      columns.some((other) =>
-        echoes(name, other) > 0
-      ) && distinct(writes, name),
+    (name) => mayBeValue(name) && isReadBack(name) && distinct(writes, name),
   ) ??
     columns.find((name) => roleOf(name) === "to" || roleOf(name) === "input") ??
-    "";
+    // If no SELECT found a row, only the writes can show which column has the values.
+    assign(
+      ["value"],
+      writes,
+      (name) =>
+        mayBeValue(name) && isUnique(name) && cells(reads, name).length === 0 &&
+        writes.length,
+    ) ?? "";
   // Without the values, ignoring their column would only hide the problem.
   if (value === "" && misnamed.length > 0) return [];
   if (roleOf(value) === "to") entries.push(`value=${value}`);
@@ -172,14 +186,7 @@ export function proposeEntries(
       (name) => isOnlyData(name) && echoes(value, name),
     );
   }
-  assign(
-    ["rows"],
-    writes,
-    (name) =>
-      /^(n|rc|cnt)$|row|count|affect|chang/i.test(name) &&
-      cells(writes, name).map(looseText).includes("1") &&
-      cells(writes, name).every((cell) => /^(-1|[012])$/.test(looseText(cell))),
-  );
+  assign(["rows"], writes, isCount);
   return entries;
 }
 

@@ -40,7 +40,12 @@ import {
 } from "./sql_columns.ts";
 import { Commits, reportRemainder } from "./sql_errors.ts";
 import { type SqlTransaction, transactionOf } from "./sql_transaction.ts";
-import { accessesData, parseStatement, type Statement } from "./sql_words.ts";
+import {
+  accessesData,
+  isSuccessfulAccess,
+  parseStatement,
+  type Statement,
+} from "./sql_words.ts";
 import { missingInterval } from "./suggestions.ts";
 import { type Decoder } from "./decoder.ts";
 import { readResults } from "./sql_results.ts";
@@ -177,6 +182,25 @@ const isOnlyAutocommit = (all: readonly Statement[]): boolean =>
     !filledFields(row.request).some((name) => hintOf(name) === "transaction")
   );
 
+/** Notes the first transaction that continues although its BEGIN may have failed. */
+function noteDoubtfulBegin(
+  groups: readonly StatementGroup[],
+  log: Assumptions,
+): void {
+  const group = groups.find(({ rows }) =>
+    rows[0].kind === "begin" &&
+    rows[0].outcome !== "ok" &&
+    rows.some(isSuccessfulAccess)
+  );
+  if (group === undefined) return;
+  log.observe(
+    `The BEGIN on line ${
+      group.rows[0].line
+    } is not recorded as successful, but the ` +
+      "statements that follow it are read as one transaction.",
+  );
+}
+
 /** Returns the transactions by their first statements. */
 function readTransactions(
   all: readonly Statement[],
@@ -195,7 +219,7 @@ function readTransactions(
       throw new HistoryError(
         `the statement has no transaction ID in "${field}"` +
           (hasProcesses
-            ? ""
+            ? ", which a log needs unless it has both BEGIN and COMMIT statements"
             : ". To group by BEGIN and COMMIT instead, name the column of sessions with --map process=FIELD"),
         unplaced.line,
       );
@@ -206,6 +230,7 @@ function readTransactions(
     (row) => hasProcesses ? row.process : idOf(row, field),
   )
     .values().map((rows) => groupSession(rows, field)).toArray();
+  noteDoubtfulBegin(sessions.flat(), log);
   const alwaysBegins = hasBegins &&
     sessions.flat().every(({ rows, isBegun, isRemainder }) =>
       isBegun || isRemainder || !rows.some(isEnding) || !rows.some(accessesData)

@@ -100,7 +100,10 @@ for (const model of Object.keys(WORKLOADS)) {
           const content = RECORD_FORMATS[format](records);
 
           const unaided = await verdictOn(content, model);
-          if (entry === "status=zork" && !plan.hasViolation && !unaided.valid) {
+          // An unknown field excuses no violation, and a lock's value is its key.
+          const mayMislead = entry === "status=zork" ||
+            entry === "value=zork" && model === "mutex";
+          if (mayMislead && !plan.hasViolation && !unaided.valid) {
             assert.match(unaided.hint ?? "", /=zork/, unaided.report);
           } else {
             assert.notEqual(unaided.valid, plan.hasViolation, unaided.report);
@@ -192,4 +195,26 @@ Deno.test("map: only an error that asks for entries needs a mapping", () => {
   const quotesFlag = errorOf("add", "--map");
   assert.ok(quotesFlag.message.includes("--map"));
   assert.equal(quotesFlag.needsMapping, false);
+});
+
+Deno.test("mutex: keys in an unknown field get a hint that resolves the violation", async () => {
+  const content = RECORD_FORMATS.jsonl(
+    ["x", "y"].flatMap((key, process) =>
+      ["acquire", "release", "acquire"].flatMap((f) =>
+        ["invoke", "ok"].map((type) => ({
+          type,
+          process,
+          f,
+          zork: [key, null],
+        }))
+      )
+    ),
+  );
+  const { valid, hint = "" } = await verdictOn(content, "mutex");
+  assert.equal(valid, false);
+  const [, entry] = /--map ([\w=-]+)/.exec(hint) ?? assert.fail(hint);
+  assert.equal(
+    (await verdictOn(content, "mutex", { map: [entry] })).valid,
+    true,
+  );
 });

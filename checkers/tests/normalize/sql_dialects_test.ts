@@ -55,6 +55,8 @@ Deno.test("a history has the same verdict in every SQL dialect", async () => {
   const verdicts = new Set<unknown>();
   await fc.assert(
     fc.asyncProperty(plans, dialects, async (plan, dialect) => {
+      // Without a COMMIT, a log needs its IDs, as the next test shows.
+      fc.pre(dialect.earlyId !== "" || plan.some(({ commits }) => commits));
       const committed: number[] = [];
       const events: object[] = [];
       const rows: string[] = [];
@@ -94,6 +96,12 @@ Deno.test("a history has the same verdict in every SQL dialect", async () => {
     { numRuns: sized({ quick: 15, full: 100 }) },
   );
   assert.ok(verdicts.has(true) && verdicts.has(false));
+});
+
+Deno.test("a log without a COMMIT is refused if a BEGIN lacks its ID", async () => {
+  const log = logOf(["a,,BEGIN", "a,1,UPDATE,x,1", "a,1,ABORT"]);
+  const { report } = await verdictOn(log, "rw-register", OPTIONS);
+  assert.match(report, /^refused: line 2: .*both BEGIN and COMMIT/);
 });
 
 const cases = [

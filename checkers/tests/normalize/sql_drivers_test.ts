@@ -42,9 +42,14 @@ const logOf = (...statements: readonly (object | string)[]): string =>
 const INSERT = { op: "INSERT", value: 10, rowcount: 1 };
 const SELECT = { op: "SELECT", value: 10 };
 
+/** The seed of a log in which no SELECT finds a row at the stronger levels. */
+const EMPTY_READS = 810804061;
+
 for (const layout of DRIVER_LAYOUTS) {
   Deno.test(`SQL drivers: ${layout} gets the verdict of the plain log, after at most one refusal`, async () => {
-    for (const seed of searchSeeds(sized({ quick: 2, full: 40 }))) {
+    for (
+      const seed of [EMPTY_READS, ...searchSeeds(sized({ quick: 2, full: 40 }))]
+    ) {
       for (const level of TABLE_LEVELS) {
         const log = runTable({
           seed: `${seed}`,
@@ -212,4 +217,22 @@ Deno.test("SQL drivers: command tags are understood in a log in which no SELECT 
     (await checked(logOf(begin, insert, select, commit))).valid,
     false,
   );
+});
+
+Deno.test("SQL drivers: a transaction that continues after a doubtful BEGIN gets a note", async () => {
+  for (const status of ["ok", "fail", "timeout", "busy"]) {
+    const rest = [INSERT, { op: "COMMIT", key: null }, SELECT].map((row) => ({
+      ...row,
+      status: "ok",
+    }));
+    const { valid, notes = [] } = await checked(
+      logOf({ op: "BEGIN", key: null, status }, ...rest),
+    );
+    assert.equal(valid, true);
+    assert.equal(
+      /BEGIN on line 1 /.test(notes.join()),
+      status !== "ok",
+      status,
+    );
+  }
 });

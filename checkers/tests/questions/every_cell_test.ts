@@ -195,6 +195,7 @@ Deno.test("a changed cell is used, asked about, refused or listed as unused", ()
         const after = await normalized(changed);
         const isAccountedFor = after === undefined ||
           listsAsUnused(after, field) ||
+          after.notes.some((note) => note.startsWith("The BEGIN on line")) ||
           !isDeepStrictEqual(contentOf(after), before) ||
           !isDecided(await verdictOf(changed));
         assert(
