@@ -9,4 +9,11 @@ import { PROPERTY_SEED } from "@glomers/solutions/sizes";
 
 fc.configureGlobal({ seed: PROPERTY_SEED });
 
+/** Well-formed text of any code points. The unit "binary" takes two seconds to set up. */
+export const unicodeText: fc.Arbitrary<string> = fc.string({
+  unit: fc.nat(0x10ffff).map((code) =>
+    String.fromCodePoint(code).toWellFormed()
+  ),
+});
+
 export default fc;

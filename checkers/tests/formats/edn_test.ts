@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseEDNString } from "edn-data";
-import fc from "@glomers/test-support/fast-check";
+import fc, { unicodeText } from "@glomers/test-support/fast-check";
 import { EdnError, parseEdn } from "../../formats/edn.ts";
 import { type Op } from "../../history.ts";
 import { stringifyJson } from "@glomers/common";
@@ -64,11 +64,7 @@ const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     fc.maxSafeInteger(),
     fc.bigInt({ min: 2n ** 60n, max: 2n ** 90n }),
     fc.double({ noInteger: true, noNaN: true, noDefaultInfinity: true }),
-    fc.string({
-      unit: fc.nat(0x10ffff).map((code) =>
-        String.fromCodePoint(code).toWellFormed()
-      ),
-    }).filter((text) => !text.includes("\0")),
+    unicodeText.filter((text) => !text.includes("\0")),
     fc.array(tie("tree")),
     fc.dictionary(fc.stringMatching(/^[a-z][a-z0-9?!*-]*$/), tie("tree"), {
       noNullPrototype: true,

@@ -1,7 +1,7 @@
 /** Tests of plans and their encoding in URLs. */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import fc from "@glomers/test-support/fast-check";
+import fc, { unicodeText } from "@glomers/test-support/fast-check";
 import {
   addressOf,
   type Plan,
@@ -32,12 +32,9 @@ const settings = fc.record({
   args: fc.array(fc.constantFrom("--durable", "a&b=c", "ä/+ %", "--x")),
 }, { noNullPrototype: true });
 
-/** Any code point. The unit "binary" takes fast-check two seconds to set up. */
-const character = fc.nat(0x10ffff).map((code) => String.fromCodePoint(code));
-
 const edits = fc.dictionary(
   fc.constantFrom("broadcast.ts", "mine/x.ts"),
-  fc.string({ unit: character }).map((text) => text.toWellFormed()),
+  unicodeText,
   { noNullPrototype: true },
 );
 
