@@ -2,7 +2,7 @@
  * Lists the public API of modules: every export and every public member of a
  * class or interface, with its signature.
  *
- * `deno run -A tests/released/surface.ts MODULE...` prints the list.
+ * `deno run -A dev/tests/released/surface.ts MODULE...` prints the list.
  *
  * @module
  */
