@@ -13,6 +13,7 @@ import { type FaultPeriod, faultPeriods, unheardBy } from "./faults.ts";
 import { isServed } from "./recovery.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
 import { DISTURBANCE } from "./fault_kinds.ts";
+import { eventFact } from "../findings/facts.ts";
 
 const NS_PER_SECOND = 1e9;
 
@@ -79,6 +80,8 @@ function effectPeriods(history: History): FaultPeriod[] {
 interface Trial {
   readonly hasServed: boolean;
   readonly begin: Op;
+  /** The cuts of a fault script that form the partition together with `begin`. */
+  readonly earlierCuts: readonly Op[];
   readonly majority: readonly string[];
   readonly requests: readonly Required<Pair>[];
 }
@@ -105,8 +108,9 @@ function findTrials(
       return isRelevant ? [{ invoke, complete }] : [];
     });
     const hasServed = requests.some(({ complete }) => isServed(complete));
+    const earlierCuts = partition.slice(0, -1).map(({ begin }) => begin);
     return hasServed || requests.length >= MIN_REQUESTS
-      ? [{ begin, majority, requests, hasServed }]
+      ? [{ begin, earlierCuts, majority, requests, hasServed }]
       : [];
   });
 }
@@ -131,7 +135,7 @@ export function checkFailover(
   const outages = trials.filter(({ hasServed }) => !hasServed);
   if (outages.length === 0) return validResult;
 
-  const [{ begin, majority, requests }] = outages;
+  const [{ begin, earlierCuts, majority, requests }] = outages;
   const [{ invoke, complete }] = requests;
   const names = list(majority);
   const others = list(nodes.filter((node) => !majority.includes(node)));
@@ -153,7 +157,11 @@ export function checkFailover(
         headline:
           say`${names} formed a majority but did not serve their clients`,
         steps: [
-          eventStep(begin, say`A partition separated ${names} from ${others}.`),
+          eventStep(
+            begin,
+            say`A partition separated ${names} from ${others}.`,
+            ...earlierCuts.map(eventFact),
+          ),
           requestStep(invoke),
           failureStep(complete),
         ],

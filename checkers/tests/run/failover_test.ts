@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { NEMESIS, type Op } from "../../history.ts";
 import { checkFailover } from "../../run/failover.ts";
 import { ErrorCode } from "@glomers/maelstrom";
+import { type CheckResult } from "../../result.ts";
 
 /** An event whose `at` field is its time in seconds. */
 type Event = Partial<Op> & { readonly at: number };
 
 const LIMIT = 5;
 
-function isValid(...events: readonly Event[]): boolean {
+function checked(...events: readonly Event[]): CheckResult {
   const history = events.toSorted((a, b) => a.at - b.at).map((
     { at, ...op },
     index,
@@ -20,8 +21,11 @@ function isValid(...events: readonly Event[]): boolean {
     f: "start-partition",
     ...op,
   }));
-  return checkFailover(history, ["n0", "n1", "n2"], LIMIT).valid === true;
+  return checkFailover(history, ["n0", "n1", "n2"], LIMIT);
 }
+
+const isValid = (...events: readonly Event[]): boolean =>
+  checked(...events).valid === true;
 
 /** Builds reads that end with an error, at the given times. */
 const reads = (
@@ -71,6 +75,12 @@ Deno.test("failover: the cuts of a fault script form a partition until the first
   });
   const cuts = [step(0.5, "cut", "n1"), step(1, "cut", "n2")];
   assert.ok(!isValid(...cuts, ...rejected));
+  const [{ steps: [{ facts }] }] = checked(...cuts, ...rejected).findings!;
+  assert.deepEqual(
+    facts!.map((fact) => "operation" in fact && fact.operation),
+    [1, 0],
+    "every cut is evidence",
+  );
   assert.ok(isValid(cuts[0], ...rejected));
   assert.ok(isValid(cuts[0], step(3, "cut", "n2"), ...rejected));
   assert.ok(isValid(...cuts, step(8.5, "heal", "n1"), ...rejected));
