@@ -132,6 +132,7 @@ const disks = [
   { commit: "abb4aac6", lastWrite: 0 },
   { commit: "126f4e3e", lastWrite: 2 },
   { commit: "a860d343", lastWrite: 0 },
+  { commit: "fb65787c", lastWrite: 0 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

@@ -21,6 +21,7 @@ export const RELEASES: readonly string[] = [
   "abb4aac6",
   "126f4e3e",
   "a860d343",
+  "fb65787c",
 ];
 
 /**

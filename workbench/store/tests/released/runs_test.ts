@@ -32,6 +32,8 @@ const runs = [
   { of: "126f4e3e", name: "broadcast", operations: 20, messages: 103 },
   { of: "a860d343", name: "lin-kv", operations: 50, messages: 346 },
   { of: "a860d343", name: "broadcast", operations: 18, messages: 101 },
+  { of: "fb65787c", name: "lin-kv", operations: 50, messages: 306 },
+  { of: "fb65787c", name: "broadcast", operations: 20, messages: 87 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
