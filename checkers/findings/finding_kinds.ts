@@ -44,6 +44,7 @@ const lostValue = withTraits({
   needsFinalReads: true,
   pattern: "lost-value",
 });
+const repetition = withTraits({ ...SAFETY, isRepetition: true });
 const failedRequests = withTraits({ ...LIVENESS, isSummary: true });
 const visibleFailure = withTraits({ ...SAFETY, pattern: "aborted-read" });
 
@@ -98,6 +99,7 @@ export const anomalyNames = {
     ...SAFETY,
     pattern: "collision",
     isInReply: true,
+    isRepetition: true,
   })(
     "duplicate",
     "A value was returned more times than the model allows.",
@@ -300,7 +302,7 @@ export const anomalyNames = {
     "Some data could not be read after recovery",
   ),
   // Transactions.
-  "duplicate-elements": safety(
+  "duplicate-elements": repetition(
     "duplicate element",
     "A list contains the same element more than once.",
     "{value} appears more than once in a list",
@@ -482,7 +484,7 @@ export const anomalyNames = {
     "Different messages have the same offset in one log.",
     "{value} and {other} have the same offset",
   ),
-  "duplicate": safety(
+  "duplicate": repetition(
     "duplicate",
     "The same message appears at more than one offset of a log.",
     "Message {value} appears at more than one offset",

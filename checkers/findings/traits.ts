@@ -27,6 +27,8 @@ export interface Traits {
   readonly isInternal?: true;
   /** Whether the mistake is in the cited replies, which do not merely reveal it. */
   readonly isInReply?: true;
+  /** Whether a value that was written once appears several times. */
+  readonly isRepetition?: true;
   /**
    * The pattern by which the cause of the finding is traced.
    *

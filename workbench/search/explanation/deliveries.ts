@@ -33,12 +33,14 @@ function pastOf(moment: Moment, index: MessageIndex): Moment[] {
 
 /**
  * Follows an affected value from the last answer that has it back to a client.
- * At each node, the first message whose value was stored counts, and no copy.
+ * At each node, the first message whose value was stored counts, and no copy. For
+ * a duplicate, the nearest node that received the value twice adds the repetition.
  */
 export function deliveriesOf({ index, symptom }: FailureFacts): Moment[] {
   const carries = (moment: Moment, value: RegExp) =>
     value.test(index.payloadOf(moment));
-  return symptom.values.flatMap((value) => {
+  const repetitions: Moment[] = [];
+  const firsts = symptom.values.flatMap((value) => {
     const stores = (moment: Moment) =>
       index.changesIn(moment).some(({ after }) => contains(after, value));
     const hops: Moment[] = [];
@@ -51,11 +53,17 @@ export function deliveriesOf({ index, symptom }: FailureFacts): Moment[] {
       const carriers = pastOf(origin, index).filter((moment) =>
         carries(moment, value)
       );
-      arrival = carriers.find(stores) ?? carriers.at(0);
+      // Without variables, any of the deliveries may have been stored.
+      const [first, second] = carriers.some(stores)
+        ? carriers.filter(stores)
+        : carriers;
+      if (second && symptom.isRepetition) repetitions.push(second);
+      arrival = first;
       if (arrival !== undefined) hops.push(arrival);
     }
     return hops;
-  }).slice(0, MAX_HOPS);
+  });
+  return [...firsts.slice(0, MAX_HOPS), ...repetitions.slice(0, 1)];
 }
 
 /**

@@ -34,6 +34,8 @@ export interface Symptom {
   readonly values: readonly RegExp[];
   /** The same patterns for all unique values that the finding names. */
   readonly namedValues: readonly RegExp[];
+  /** Whether the failure is that those values appear several times. */
+  readonly isRepetition: boolean;
   /** Whether the failure is that requests do not succeed. */
   readonly isStall: boolean;
   /** The time after which nothing contributed to the failure, in ms. */
@@ -54,7 +56,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
     (sentence) => plain(sentence),
   ).join(" ");
   const unserved = triggers.length > 0 ? undefined : firstUnserved(operations);
-  const { category, needsFinalReads } = traitsOf(finding);
+  const { category, needsFinalReads, isRepetition = false } = traitsOf(finding);
   // A reply can be wrong although its operation did not succeed.
   const isAnswered = ({ complete }: Operation): boolean =>
     complete !== undefined &&
@@ -90,6 +92,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
     triggers: [...triggers, ...firstException(index, end)],
     values,
     namedValues: isStall ? [] : patternsOf(numbersIn(text)),
+    isRepetition,
     isStall: isStall || isOpenEnded && unserved !== undefined,
     end,
   };

@@ -105,6 +105,36 @@ Deno.test("path: both events that stored one write are shown", async () => {
   );
 });
 
+Deno.test("path: a duplicate shows the repeated delivery, even without variables", async () => {
+  const format = await pathOf(
+    `import { json, message } from "glomers";
+    export default (node) => {
+      // The lists are in an opaque object, as if the node were a process.
+      const lists = new WeakMap([[node, { known: [], own: [] }]]);
+      const share = (values) =>
+        node.peers.forEach((peer) => node.send(peer, { type: "share", values }));
+      node.on(message("share", { values: json }), ({ values }) => void lists.get(node).known.push(...values));
+      node.every(100, () => node.id === "n0" && share([]));
+      node.after(1500, () => node.id === "n0" && share(lists.get(node).own));
+      node.serve("broadcast", {
+        topology: () => ({ type: "topology_ok" }),
+        read: () => ({ type: "read_ok", messages: lists.get(node).known }),
+        broadcast({ message }) {
+          Object.values(lists.get(node)).forEach((list) => list.push(message));
+          share([message]);
+          return { type: "broadcast_ok" };
+        },
+      });
+    };`,
+    "-w broadcast --node-count 2 --rate 20 --time-limit 1",
+  );
+  const deliveries = format(Infinity).match(
+    /n0 → n1 share #\d+ \{values: \[\d+/g,
+  );
+  const firstValues = deliveries?.map((line) => line.split("[")[1]) ?? [];
+  assert.ok(new Set(firstValues).size < firstValues.length, format(Infinity));
+});
+
 Deno.test("path: a long message first loses the fields that never vary", () => {
   const messages = [1, 2, 3].map((term) => ({
     rpc: {
