@@ -75,6 +75,12 @@ export interface CheckResult {
    * verdict or check fewer properties.
    */
   readonly asMaelstrom?: MaelstromVerdict;
+  /**
+   * The types of the findings that Maelstrom does not look for.
+   *
+   * @internal
+   */
+  readonly stricterTypes?: readonly string[];
   /** The anomalies that were found, most important first. */
   readonly anomalies?: readonly Anomaly[];
   /**
@@ -165,7 +171,8 @@ export function combine(...results: readonly CheckResult[]): CheckResult {
     merged.asMaelstrom = asMaelstrom(results);
   }
   if (merged.details !== undefined) merged.details = mergeDetails(results);
-  for (const field of ["anomalies", "evidence", "notes"] as const) {
+  const lists = ["anomalies", "evidence", "notes", "stricterTypes"] as const;
+  for (const field of lists) {
     if (merged[field] === undefined) continue;
     Object.assign(merged, { [field]: collect<unknown>((part) => part[field]) });
   }
@@ -208,6 +215,7 @@ export function withStricterFindings(
   return combine(result, {
     valid: false,
     asMaelstrom: { valid: true, ignores: [ignores] },
+    stricterTypes: [group.type],
     ...reported([group]),
   });
 }

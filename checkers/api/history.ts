@@ -15,6 +15,7 @@ export {
   pairs,
   who,
 } from "../history.ts";
+export { underMaelstromRules } from "../maelstrom_rules.ts";
 export {
   type Anomaly,
   type AnomalyCounts,

@@ -76,6 +76,7 @@ export function verdictOf(
         valid: types.length === stricter.length,
         ignores: [...new Set(stricter.map((type) => ignoredByJepsen[type]))],
       },
+      stricterTypes: stricter,
     }),
     ...reported(anomalies.groups(types, MAX_FINDINGS)),
   };

@@ -145,6 +145,7 @@ function check(
             ...new Set(stricter.map((type) => ignoredByMaelstrom[type])),
           ],
         },
+        stricterTypes: stricter,
       }),
     ...(checkConvergence || options.sharedCommits) &&
       {

@@ -100,6 +100,7 @@ export function checkNothingStored(history: History): CheckResult {
       valid: true,
       ignores: ["whether anything is stored at all"],
     },
+    stricterTypes: ["nothing-stored"],
     ...elleFields(["nothing-stored"]),
     ...reported([{
       type: "nothing-stored",

@@ -186,6 +186,7 @@ export function verdict(
           : true,
         ignores: [...new Set(ignores)],
       },
+      stricterTypes: stricter,
     }),
     ...elleFields([...violations, ...unknown], {
       anomalyCounts: Object.fromEntries(

@@ -128,6 +128,7 @@ export function checkConvergence(history: History): CheckResult {
     valid: false,
     applied,
     asMaelstrom,
+    stricterTypes: ["divergence", "forgotten"],
     ...elleFields([...divergence, ...losses].map(({ type }) => type), {
       divergentKeyCount: divergent.size,
       forgottenKeyCount: forgotten.length,
