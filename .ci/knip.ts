@@ -58,7 +58,7 @@ const SCRIPTS = [
   "dev/tools/{databases,fuzz,oldest_deno,take_pictures,typecheck}.ts",
   "dev/tools/compare/{main,solutions,check_process}.ts",
   "dev/tools/evidence/{main,show}.ts",
-  "dev/tools/reference/record.ts",
+  "dev/tools/reference/{overtaking,record}.ts",
   "dev/tools/mutation/{main,test_process}.ts",
   "workbench/cli/tests/matrix/command_process.ts",
   "workbench/lab/site/main.ts",

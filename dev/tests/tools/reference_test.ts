@@ -15,7 +15,8 @@ import { folderWith } from "@glomers/test-support/system";
 import { commandOf, readTable } from "../../tools/reference/table.ts";
 
 /** The answers that are compared without `TRIES=all`. */
-const FEW = /ticker\.go 110ms|gives_up|counter\.go$|1_tell_all|each_write/;
+const FEW =
+  /ticker\.go 110ms|hub\.go$|gives_up|counter\.go$|1_tell_all|each_write/;
 
 /** The share by which a figure may lie outside of Maelstrom's range. */
 const TOLERANCE = 0.1;
@@ -87,7 +88,7 @@ for (const [name, runs] of answers) {
         `passed: ${passed}, ${JSON.stringify(figures)}`,
       );
       if (flyIoFlags(stage)!.includes("--nemesis")) return;
-      for (const figure of ["msgsPerOp", "median"] as const) {
+      for (const figure of ["msgsPerOp", "median", "max"] as const) {
         const recorded = runs.flatMap((run) => run[figure] ?? []);
         if (recorded.length === 0) continue;
         const value = figures[figure];

@@ -39,6 +39,8 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     nemesisSchedule: "guaranteed",
     freshReads: false,
     switchAtLocks: false,
+    fixedHandlerOrder: false,
+    maelstromRules: false,
     timedRandomness: false,
     timing: "simulator",
     pDuplicate: 0,

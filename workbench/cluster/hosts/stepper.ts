@@ -13,9 +13,15 @@ export class Stepper {
   /** The next step and its time in ms. */
   #next: { readonly time: number; readonly timer: Timer } | undefined;
 
+  /**
+   * @param step receives the input, and whether the handler of its first line
+   * must let those of the others go first
+   * @param drawOvertaking decides that for a step with input
+   */
   constructor(
     private readonly scheduler: VirtualScheduler,
-    private readonly step: (input: string) => void,
+    private readonly step: (input: string, isOvertaken: boolean) => void,
+    private readonly drawOvertaking: () => boolean | undefined,
   ) {}
 
   get isPaused(): boolean {
@@ -32,11 +38,21 @@ export class Stepper {
   stepAt(time: number): void {
     if (this.#isPaused || time >= (this.#next?.time ?? Infinity)) return;
     this.#cancel();
-    const timer = this.scheduler.at(time, () => {
-      this.#next = undefined;
-      this.step(this.#input.splice(0).join(""));
+    this.#schedule(time, () => {
+      if (this.#input.length > 0 && this.drawOvertaking()) {
+        // A message that was queued behind this one arrives in the next event.
+        this.#schedule(time, () => this.#perform(this.#input.length > 1));
+      } else this.#perform(false);
     });
-    this.#next = { time, timer };
+  }
+
+  #schedule(time: number, action: () => void): void {
+    this.#next = { time, timer: this.scheduler.at(time, action) };
+  }
+
+  #perform(isOvertaken: boolean): void {
+    this.#next = undefined;
+    this.step(this.#input.splice(0).join(""), isOvertaken);
   }
 
   pause(): void {

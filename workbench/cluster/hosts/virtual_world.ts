@@ -12,6 +12,7 @@ import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { type Observer } from "../state/invariants/invariants.ts";
 import { type LogBudget } from "./output/log_limit.ts";
 import { boundOf, type RunOptions } from "../options/run_options.ts";
+import { type ThreadTiming, threadTiming } from "./thread_timing.ts";
 import { type NodeEvents } from "./node_host.ts";
 
 /** The surroundings of the nodes of one simulated run. */
@@ -33,7 +34,7 @@ export interface VirtualWorld {
 }
 
 /** The settings that the simulator provides for each node. */
-export interface HostOptions extends ClockOptions {
+export interface HostOptions extends ClockOptions, ThreadTiming {
   readonly random: Random;
   /** Receives each line of the node's stderr. */
   readonly log: (text: string) => void;
@@ -53,6 +54,7 @@ export function connectNode(
   const logged = (text: string) => runEvents.logged?.(mapPaths(text));
   const options: HostOptions = {
     random: environmentRandom(run, () => scheduler.now()).fork(id),
+    ...threadTiming(run, id),
     clockSkewMs: run.clockSkewMs,
     jumps: (run.faultScript?.steps ?? []).filter((step) => step.do === "skew")
       .filter(({ node }) => node === id).toSorted((a, b) => a.at - b.at),

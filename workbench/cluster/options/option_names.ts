@@ -57,6 +57,7 @@ export function withAbsentOptions<T extends Partial<RunOptions>>(run: T): T {
     ...run,
     ...defaultsOf(OPTION_ROWS.filter(({ key }) => run[key] === undefined)),
     nemesisSchedule: storedSchedule(run),
+    fixedHandlerOrder: run.fixedHandlerOrder ?? run.timing === "maelstrom",
   };
 }
 

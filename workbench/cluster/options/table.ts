@@ -439,6 +439,16 @@ export const OPTION_TABLE = {
       alias: "show-maelstrom-verdict",
     },
   }),
+  maelstromRules: option({
+    name: "maelstrom-rules",
+    role: "check",
+    group: "Checks",
+    flag: toggle(
+      "omit the findings that Maelstrom does not look for, as fly.io's test of " +
+        "a stage does",
+      "[stricter checks](differences.md#stricter-checks)",
+    ),
+  }),
   seed: option({
     name: "seed",
     role: "seed",
@@ -600,12 +610,23 @@ export const OPTION_TABLE = {
     flag: oneOf<"simulator" | "maelstrom">(["simulator", "maelstrom"], {
       value: "NAME",
       help: "with `maelstrom`, nodes start at different times, clients take " +
-        "turns and no thread stalls, so that the figures predict Maelstrom's; " +
-        "`simulator` finds more races",
+        "turns, and threads overtake each other instead of stalling, so that " +
+        "the figures predict Maelstrom's; `simulator` finds more races",
       see: "[timing](differences.md#timing)",
       default: "simulator",
     }),
     fuzz: { isRandomOnly: true },
+  }),
+  /** Files that predate this option imply it. See `withAbsentOptions`. */
+  fixedHandlerOrder: option({
+    name: "fixed-handler-order",
+    role: "replay",
+    group: "Shrinking and replay",
+    needsVirtualTime: true,
+    flag: toggle(
+      "with `--timing maelstrom`, do not let the seed choose the order of " +
+        "handlers, so that a command from version 1.5 repeats its run",
+    ),
   }),
   switchAtLocks: option({
     name: "switch-at-locks",

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Adversary } from "../nemeses/adversary/adversary.ts";
-import { type History } from "@glomers/checkers/history";
+import { type CheckResult, type History } from "@glomers/checkers/history";
 import { type ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { type JournalSink } from "../network/journal.ts";
 import { type Scheduler } from "../clock/scheduler.ts";
@@ -22,9 +22,12 @@ export interface RunEnvironment {
   readonly journalSinks: readonly JournalSink[];
   /**
    * Called when the clients are about to start sending requests, with the
-   * history that the run appends to.
+   * history that the run appends to, and with the workload's checker.
    */
-  readonly watch?: (history: History) => void;
+  readonly watch?: (
+    history: History,
+    check: (history: History) => CheckResult,
+  ) => void;
   /** The observer for the run's figures, if they are needed. */
   readonly meter?: Meter;
   /** A source of faults that reacts to the events of the run. */

@@ -134,8 +134,8 @@ export async function executeRun(
     }
     interpreter = createInterpreter(options, world, spec, parts);
     if (parts.limit) parts.limit.history = interpreter.history;
-    world.watch?.(interpreter.history);
     const { history } = interpreter;
+    world.watch?.(history, (events) => spec.check(events, parts.knowledge));
     const victimOf = (nemesis: string) =>
       recordedVictim(cluster, history, (f, value, marks) => {
         const fault = faultKinds.lastIndexOf(nemesis);

@@ -14,6 +14,7 @@ import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../clock/scheduler.ts";
+import { type RunEnvironment } from "./environment.ts";
 import { Meter } from "./figures/meter.ts";
 import { executeRun, type RunRecord } from "./lifecycle.ts";
 import { type RunSize } from "./load.ts";
@@ -72,7 +73,8 @@ type SimulatedOutcome =
   & { readonly scope: WorkbenchScope };
 
 /** Optional settings and callbacks of a simulated run. */
-export interface SimulationSettings extends HostSettings {
+export interface SimulationSettings
+  extends HostSettings, Pick<RunEnvironment, "watch"> {
   /**
    * Whether the journal stores messages. If not, it only counts them, which is
    * faster.
@@ -251,6 +253,7 @@ async function runCluster(
       adversary,
       driver,
       onStaleRead: settings.onStaleRead,
+      watch: settings.watch,
       journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
         .filter((sink) => sink !== undefined),
     }, abandonment?.signal))

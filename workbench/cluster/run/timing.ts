@@ -1,6 +1,6 @@
 /**
- * The starts of nodes and the turns of clients on Maelstrom. docs/differences.md
- * says how each constant was measured.
+ * The starts of nodes and the turns of clients on Maelstrom. dev/testing.md says
+ * how each constant was measured.
  *
  * @module
  */

@@ -101,11 +101,12 @@ export function evaluateRun(
   const figures = meter && figuresOfRun({ ...checks, net }, history, meter);
   return {
     valid,
-    ...(options.asMaelstrom && {
+    ...((options.asMaelstrom || options.maelstromRules) && {
       asMaelstrom: {
-        ...maelstroms,
         // Maelstrom ignores assertions, so it would have continued the run.
         valid: hasAssertion ? "unknown" : verdict(maelstroms.valid),
+        // A result without the stricter findings must not mention them.
+        ignores: options.maelstromRules ? [] : maelstroms.ignores,
       },
     }),
     seed: options.seed,

@@ -4,9 +4,10 @@
  * is a pair of named pipes with blocking reads.
  *
  * A request is a text that ends with a zero byte. The first has a node's
- * settings as JSON, each later one is a step (`TIME SKEW INPUT`), and an empty
- * one ends the node. The reply is a series of frames, each with a kind (1 byte),
- * a length (4 bytes) and a payload, up to an `IDLE` or `EXITED` frame.
+ * settings as JSON, each later one is a step (`TIME SKEW IS_OVERTAKEN INPUT`),
+ * and an empty one ends the node. The reply is a series of frames, each with a
+ * kind (1 byte), a length (4 bytes) and a payload, up to an `IDLE` or `EXITED`
+ * frame.
  *
  * @module
  */
@@ -26,6 +27,8 @@ export const FRAME = {
   UNCONTROLLED: 5,
   /** The node has read stdin for the first time. */
   HAS_READ: 6,
+  /** The node has started its first thread. */
+  HAS_THREADS: 7,
 } as const;
 
 export interface ForkServerFrame {

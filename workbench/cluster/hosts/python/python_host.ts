@@ -82,7 +82,6 @@ export class PythonHost implements TracedProgram, Disposable {
       args: nodeArguments(run),
       startDate: START_DATE,
       switchAtLocks: run.switchAtLocks,
-      hasStalls: run.timing !== "maelstrom",
     };
     const random = new Random(run.seed);
     let pid = FIRST_PID + random.fork("process IDs").integer(FIRST_PID);

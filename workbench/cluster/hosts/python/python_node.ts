@@ -34,6 +34,8 @@ export class PythonNode implements NodeHost, Disposable {
   #streams: NodeStreams | undefined;
   #starts = 0;
   #hasRead = false;
+  /** Whether the node has ever started a thread. */
+  #hasThreads = false;
   /** Whether the node has exited without reading its stdin. */
   #hasExitedEarly = false;
   readonly #stepper: Stepper;
@@ -46,7 +48,11 @@ export class PythonNode implements NodeHost, Disposable {
     private readonly events: NodeEvents,
   ) {
     this.#skewedClock = createFaultyClock(options.random, options);
-    this.#stepper = new Stepper(scheduler, (input) => this.#step(input));
+    this.#stepper = new Stepper(
+      scheduler,
+      (input, isOvertaken) => this.#step(input, isOvertaken),
+      () => this.#hasThreads && options.drawOvertaking?.(),
+    );
     this.#supervisor = new Supervisor(id, events, {
       now: () => scheduler.now(),
       log: options.log,
@@ -62,6 +68,7 @@ export class PythonNode implements NodeHost, Disposable {
     this.#exchange(JSON.stringify({
       ...options.nextSettings(),
       stepSeconds: options.stepSeconds,
+      hasStalls: options.hasStalls,
       seed: random.fork(`${this.#starts}`).name,
       // Programs seed generators with the time, so clocks must differ slightly.
       clockOffset: random.fork("date").integer(MILLISECOND),
@@ -74,12 +81,12 @@ export class PythonNode implements NodeHost, Disposable {
     this.#stepper.deliver(packet.lineFor(() => false));
   }
 
-  #step(input: string): void {
+  #step(input: string, isOvertaken: boolean): void {
     if (this.#server === undefined) return;
     const now = this.scheduler.now();
     const skew = (this.#skewedClock?.at(now) ?? now) - now;
     const times = [now, skew].map((ms) => Math.round(ms * MILLISECOND));
-    this.#exchange(`${times.join(" ")} ${input}`);
+    this.#exchange(`${times.join(" ")} ${Number(isOvertaken)} ${input}`);
   }
 
   #exchange(request: string): void {
@@ -103,6 +110,9 @@ export class PythonNode implements NodeHost, Disposable {
         return void this.#streams?.stderr(payload);
       case FRAME.HAS_READ:
         this.#hasRead = true;
+        return;
+      case FRAME.HAS_THREADS:
+        this.#hasThreads = true;
         return;
       case FRAME.IDLE: {
         // As under the tracer, timers fire at whole milliseconds.

@@ -25,6 +25,7 @@ import { type SpawnCommand, spawnTraced } from "./linux/spawn.ts";
 import { ERRNO } from "./linux/syscalls.ts";
 import { TraceeKilled } from "./linux/tracee.ts";
 import { rewriteVdso } from "./linux/vdso.ts";
+import { Overtaking } from "./overtaking.ts";
 import { Polling } from "./polling.ts";
 import { type PrivateFolders } from "./private_folders.ts";
 import { ProcessTree } from "./process_tree.ts";
@@ -96,6 +97,8 @@ export class Machine implements System {
   readonly #stalls: Stalls;
   readonly #buffer: CallBuffer;
   readonly #cpuBudget: CpuBudget;
+  /** The order of the threads in this step, unless it is random. */
+  #overtaking: Overtaking | undefined;
   #signals = 0;
   #inputs = 0;
   #calls = 0;
@@ -175,6 +178,10 @@ export class Machine implements System {
     if (process.parent === undefined) this.exitStatus = status;
   }
 
+  get hasThreads(): boolean {
+    return this.tree.threads.length > 1;
+  }
+
   noteSignal(): void {
     this.#signals++;
     this.ioEvents++;
@@ -201,10 +208,11 @@ export class Machine implements System {
    * threads wait.
    *
    * @param time the cluster's time, in ns
+   * @param isOvertaken whether the handler of the first line lags behind
    * @returns the time at which the node must run again, or Infinity
    * @throws {TracerLimit}
    */
-  step(time: number, input?: string): number {
+  step(time: number, input?: string, isOvertaken = false): number {
     const { clock, streams, timers } = this;
     clock.advanceTo(time);
     this.#stepStart = clock.now;
@@ -215,6 +223,7 @@ export class Machine implements System {
     this.#stepName = `${this.#inputs}/${time}`;
     this.#stepStreams = {};
     this.#stalls.beginStep();
+    this.#overtaking = isOvertaken ? new Overtaking() : undefined;
     this.#calls = 0;
     this.#cpuBudget.beginStep(time);
     let nearTimers = input === undefined ? 0 : NEAR_TIMERS_PER_INPUT;
@@ -251,11 +260,14 @@ export class Machine implements System {
       this.timers.expire(this.clock.now);
       const runnable = this.tree.threads.filter(this.#mayRun);
       if (runnable.length === 0) return false;
-      const thread = runnable.length === 1
-        ? runnable[0]
-        : this.#random("schedule").pick(runnable);
+      const thread = this.#choose(runnable);
+      if (thread === undefined) return true;
       const { calls } = thread;
-      this.#runSlice(thread);
+      const overtaking = this.#overtaking;
+      this.#runSlice(thread, overtaking?.lags(thread) ? 1 : CALLS_PER_SLICE);
+      if (overtaking && this.streams.stdin.available === 0) {
+        overtaking.reader ??= thread;
+      }
       const hasWorked = thread.hasEnded ||
         thread.calls > calls && thread.wait?.polling !== "nap";
       if (hasWorked) {
@@ -272,16 +284,27 @@ export class Machine implements System {
     return true;
   }
 
+  /** Returns the thread to run next, or lets time pass for a sleeping one. */
+  #choose(runnable: readonly Thread[]): Thread | undefined {
+    const leaders = this.#overtaking?.leadersAmong(runnable) ?? runnable;
+    if (leaders.length > 1) return this.#random("schedule").pick(leaders);
+    if (leaders.length === 1) return leaders[0];
+    const end = this.#overtaking?.nextPause(this.tree.threads);
+    if (end === undefined) return runnable[0];
+    this.clock.advanceTo(end);
+    return undefined;
+  }
+
   readonly #mayRun = ({ wait, seenIoEvents, seenSignals }: Thread): boolean =>
     wait === undefined ||
     (wait.until ?? Infinity) <= this.clock.now ||
     wait.retry !== undefined && seenIoEvents !== this.ioEvents ||
     wait.interrupt !== undefined && seenSignals !== this.#signals;
 
-  #runSlice(thread: Thread): void {
-    for (let calls = 0; calls < CALLS_PER_SLICE; calls++) {
+  #runSlice(thread: Thread, maxCalls: number): void {
+    for (let calls = 0; calls < maxCalls; calls++) {
       if (!this.#completeCall(thread) || this.#isHalted) return;
-      const buffered = this.#runToStop(thread, CALLS_PER_SLICE - calls - 1);
+      const buffered = this.#runToStop(thread, maxCalls - calls - 1);
       calls += buffered;
       this.#calls += buffered;
       thread.calls += buffered;

@@ -101,6 +101,8 @@ export class Thread extends Tracee {
   /** Whether the current call has been dispatched to its handler. */
   isDispatched = false;
   hasEnded = false;
+  /** Whether the thread has slept as the monitor of Go's runtime does. */
+  isGoMonitor = false;
   /** The machine's count of I/O events when the wait was last retried. */
   seenIoEvents = 0;
   /** The machine's count of signals when none was pending for this thread. */

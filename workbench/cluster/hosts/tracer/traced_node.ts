@@ -29,7 +29,7 @@ export interface TracedOptions extends
   HostOptions,
   Pick<
     MachineOptions,
-    "folders" | "provenLoops" | "disk" | "stepSeconds" | "hasStalls"
+    "folders" | "provenLoops" | "disk" | "stepSeconds"
   > {
   /** The path of the executable, for messages. */
   readonly bin: string;
@@ -75,7 +75,8 @@ export class TracedNode implements NodeHost, Disposable {
     this.#skewedClock = createFaultyClock(random, options);
     this.#stepper = new Stepper(
       scheduler,
-      (input) => this.#guard(() => this.#step(input)),
+      (input, isOvertaken) => this.#guard(() => this.#step(input, isOvertaken)),
+      () => this.#machine?.hasThreads && options.drawOvertaking?.(),
     );
     const sent: NodeEvents["sent"] = (src, dest, body, text) => {
       // Forwarding a request in the name of its client also disposes of it.
@@ -158,7 +159,7 @@ export class TracedNode implements NodeHost, Disposable {
     }
   }
 
-  #step(input: string): void {
+  #step(input: string, isOvertaken: boolean): void {
     const machine = this.#machine;
     if (machine === undefined) return;
     const now = this.scheduler.now();
@@ -167,6 +168,7 @@ export class TracedNode implements NodeHost, Disposable {
     const wakeAt = machine.step(
       Math.round(now * MILLISECOND),
       input === "" ? undefined : input,
+      isOvertaken,
     );
     if (machine.exitStatus !== undefined) this.#exited(machine.exitStatus);
     else this.#stepper.stepAt(wakeAt / MILLISECOND);

@@ -144,7 +144,6 @@ export class Tracer implements TracedProgram, Disposable {
       folders: this.#folders,
       provenLoops: this.#provenLoops,
       diskLatencyMs,
-      hasStalls: this.run.timing !== "maelstrom",
       stepSeconds: this.stepSeconds,
       disk: disk
         ? new MirroredDisk(data, options.random.fork("disk"), {

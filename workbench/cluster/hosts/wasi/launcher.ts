@@ -44,7 +44,6 @@ export function wasiLauncher(
         args: nodeArguments(run),
         env: nodeEnvironment(run),
         memoryBudget,
-        hasStalls: run.timing !== "maelstrom",
         // A WebAssembly node may write log files, so it gets a disk even
         // without --disk. That disk is erased on every kill.
         disk: run.disk ? disk : { ...disk, wipe: true },

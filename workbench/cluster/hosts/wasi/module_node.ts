@@ -18,7 +18,8 @@ import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { DATA_FOLDER } from "../../options/run_options.ts";
 import { type DiskOptions } from "../../disk/simulated_disk.ts";
 import { SimulatedFolders } from "../../disk/simulated_folders.ts";
-import { Wasi } from "./wasi.ts";
+import { type ThreadTiming } from "../thread_timing.ts";
+import { HANDLING_TIME, Wasi } from "./wasi.ts";
 import { limitInLog, WasiLimit } from "./wasi_limits.ts";
 import { type LogBudget } from "../output/log_limit.ts";
 import {
@@ -27,7 +28,7 @@ import {
   MemoryLimitError,
 } from "./memory_limit.ts";
 
-export interface ModuleOptions extends ClockOptions {
+export interface ModuleOptions extends ClockOptions, ThreadTiming {
   readonly module: WebAssembly.Module;
   readonly args: readonly string[];
   /** The environment variables, by name. */
@@ -39,8 +40,6 @@ export interface ModuleOptions extends ClockOptions {
   /** The budgets that all nodes of the run share. */
   readonly logBudget: LogBudget;
   readonly memoryBudget: MemoryBudget;
-  /** Whether writes stall at random, which exposes races. */
-  readonly hasStalls: boolean;
   /** The disk's properties. @default no disk */
   readonly disk?: DiskOptions;
 }
@@ -58,6 +57,8 @@ export class ModuleNode implements NodeHost {
   #wasi: Wasi | undefined;
   readonly #supervisor: Supervisor;
   #starts = 0;
+  /** The time at which the latest message is added to stdin, in ms. */
+  #lastInput = -Infinity;
   /**
    * The actions deferred by a pause, or undefined if the node is not paused.
    */
@@ -176,9 +177,19 @@ export class ModuleNode implements NodeHost {
   deliver(packet: Packet): void {
     const wasi = this.#wasi;
     if (wasi === undefined) return;
-    this.#unlessFrozen(() => {
-      if (this.#wasi === wasi) wasi.input(`${packet.line}\n`);
-    });
+    const input = (overtakes = false) =>
+      this.#unlessFrozen(() => {
+        if (this.#wasi === wasi) wasi.input(`${packet.line}\n`, overtakes);
+      });
+    const { scheduler, options: { drawOvertaking } } = this;
+    if (drawOvertaking === undefined) return input();
+    // The threads for two lines that are read at once would start in any order.
+    const now = scheduler.now();
+    const overtakes = this.#lastInput >= now && drawOvertaking();
+    if (!overtakes) {
+      this.#lastInput = Math.max(now, this.#lastInput + HANDLING_TIME);
+    }
+    scheduler.at(this.#lastInput, () => input(overtakes));
   }
 
   #unlessFrozen(action: () => void): void {

@@ -101,6 +101,11 @@ const UPTIME = 1000;
  */
 const [STEP, SHORTEST_STEP] = [0.01, 0.0002];
 /**
+ * The longest time in which a module wakes for a message, starts a thread for it
+ * and logs it, in ms.
+ */
+export const HANDLING_TIME: number = 3 * (STEP + SHORTEST_STEP);
+/**
  * The minimum and maximum speed of the monotonic clock, relative to simulation
  * time. This clock drifts but never jumps.
  */
@@ -146,6 +151,8 @@ export class Wasi {
   /** The callbacks that end the current waits when the module is killed. */
   readonly #waits = new Set<(why: Exit) => void>();
   #hasThreads = false;
+  /** Whether the next new thread starts late, so that the following one overtakes it. */
+  #isOvertaken = false;
   #isOver = false;
   #missingCall: string | undefined;
 
@@ -219,11 +226,14 @@ export class Wasi {
           new WebAssembly.Instance(module, imports).exports.wasi_thread_start,
         ),
       suspend: this.#until.bind(this),
-      soon: (callback) =>
-        this.world.after(this.#step(), () => {
+      soon: (callback) => {
+        const lag = this.#isOvertaken ? HANDLING_TIME : 0;
+        this.#isOvertaken = false;
+        this.world.after(lag + this.#step(), () => {
           this.world.onRun();
           callback();
-        }),
+        });
+      },
       fail,
     });
     const imports: WebAssembly.Imports = {
@@ -251,8 +261,13 @@ export class Wasi {
     return this.#missingCall;
   }
 
-  /** Appends text to stdin. */
-  input(text: string): void {
+  /**
+   * Appends a line to stdin.
+   *
+   * @param overtakes whether its handler starts before that of the previous line
+   */
+  input(text: string, overtakes = false): void {
+    this.#isOvertaken = overtakes;
     const bytes = encoder.encode(text);
     this.#input.push(bytes);
     this.#available += bytes.length;

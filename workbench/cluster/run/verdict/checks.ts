@@ -15,6 +15,7 @@ import {
   combine,
   type History,
   NEMESIS,
+  underMaelstromRules,
   withStricterFindings,
 } from "@glomers/checkers/history";
 import {
@@ -62,14 +63,16 @@ export function checkRun(options: RunOptions, facts: RunFacts): Checks {
     ...facts.isAborted ? [] : checkExceptions(options, logged),
     facts.checked,
   );
+  const judged = (result: CheckResult): CheckResult =>
+    options.maelstromRules ? underMaelstromRules(result) : result;
   const results = {
-    stats: checkStats(history, { neverOk }),
+    stats: judged(checkStats(history, { neverOk })),
     availability: checkAvailability(history, options.availability, neverOk),
-    workload: combineInvalidFirst(
+    workload: judged(combineInvalidFirst(
       checked,
       checkRecovery(history, options.recoversWithinSeconds, neverOk),
       checkFailover(history, options.nodeIds, options.failoverWithinSeconds),
-    ),
+    )),
   };
   const appliedChecks = addApplied(
     results.availability.applied,

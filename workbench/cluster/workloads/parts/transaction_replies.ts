@@ -117,6 +117,7 @@ export function checkReplies(
       valid: maelstroms.valid,
       ignores: ["whether replies match their requests"],
     },
+    stricterTypes: [type, ...result.stricterTypes ?? []],
     ...found,
     details: { ...result.details, ...found.details },
     ...reported([

@@ -63,7 +63,12 @@ class Scheduler:
         # The bytes that have arrived on stdin and have not been read.
         self.input = bytearray()
         self.current = VirtualThread(1)
+        # The thread that last read from stdin.
+        self.reader = self.current
         self._threads = [self.current]
+        self._has_spawned = False
+        # Whether the next handler that writes in this step lets the others go first.
+        self._is_overtaken = False
         self._last_ident = 1
         self._step_start = 0
         self._random = Random(0)
@@ -91,6 +96,9 @@ class Scheduler:
 
     def spawn(self, function: Callable[[], object]) -> int:
         """Create a runnable thread and return its identifier."""
+        if not self._has_spawned:
+            self._has_spawned = True
+            channel.send(channel.HAS_THREADS)
         self._last_ident += 1
         thread = VirtualThread(self._last_ident)
         # Popping the function frees its objects while the thread has its turn.
@@ -139,6 +147,14 @@ class Scheduler:
         self.may_stall()
         self._suspend(never, self.now)
 
+    def before_write(self) -> None:
+        """Let other threads run, because a real write releases the interpreter."""
+        self.may_stall()
+        thread = self.current
+        if self._is_overtaken and thread is not self.reader:
+            self._is_overtaken = False
+            self._suspend(lambda: not self._runnable(thread), inf)
+
     def may_stall(self) -> None:
         """Sometimes deschedule the thread, so that handlers overlap and can race."""
         if len(self._threads) == 1 or self.now < self._no_stall_before:
@@ -177,13 +193,17 @@ class Scheduler:
             gc.enable()
         return thread
 
+    def _runnable(self, excluded: VirtualThread | None = None) -> list[VirtualThread]:
+        return [
+            thread
+            for thread in self._threads
+            if thread is not excluded
+            and (thread.deadline <= self.now or thread.is_ready())
+        ]
+
     def _await_runnable(self) -> VirtualThread:
         while True:
-            runnable = [
-                thread
-                for thread in self._threads
-                if thread.deadline <= self.now or thread.is_ready()
-            ]
+            runnable = self._runnable()
             if len(runnable) == 1:
                 return runnable[0]
             if runnable:
@@ -192,7 +212,8 @@ class Scheduler:
 
     def _await_step(self, deadline: float) -> None:
         channel.send(channel.IDLE, b"Infinity" if deadline == inf else b"%d" % deadline)
-        now, skew, lines = channel.receive().split(b" ", 2)
+        now, skew, is_overtaken, lines = channel.receive().split(b" ", 3)
+        self._is_overtaken = is_overtaken == b"1"
         self.now = self._step_start = max(self.now, int(now))
         self.skew = int(skew)
         self.input += lines

@@ -44,13 +44,14 @@ def _read(fd: int, size: int) -> bytes:
         _has_read = True
         channel.send(channel.HAS_READ)
     scheduler.current.idle_polls = 0
+    scheduler.reader = scheduler.current
     return _take(scheduler.input, size)
 
 
 def _write(fd: int, data: bytes) -> int:
     if fd not in (channel.STDOUT, channel.STDERR):
         return real_write(fd, data)
-    scheduler.may_stall()
+    scheduler.before_write()
     channel.send(fd, data)
     return len(data)
 
@@ -127,8 +128,8 @@ class _Output(_Stream):
 
     def flush(self) -> None:
         if self._buffer:
-            scheduler.may_stall()
-        # Another thread may have flushed the buffer during the stall.
+            scheduler.before_write()
+        # Another thread may have flushed the buffer meanwhile.
         if self._buffer:
             channel.send(self._fd, self._buffer)
             self._buffer.clear()

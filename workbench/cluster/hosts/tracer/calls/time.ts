@@ -34,9 +34,11 @@ function sleep(
   until: number,
   remainder = 0,
 ): void {
+  const isGoMonitor = until - clock.now === GO_MONITOR_SLEEP;
+  thread.isGoMonitor ||= isGoMonitor;
   thread.wait = {
     until,
-    slack: until - clock.now === GO_MONITOR_SLEEP ? GO_MONITOR_SLACK : 0,
+    slack: isGoMonitor ? GO_MONITOR_SLACK : 0,
     expire: () => thread.finish(0),
     interrupt() {
       const left = split(Math.max(0, until - clock.now));

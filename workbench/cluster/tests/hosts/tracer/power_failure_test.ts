@@ -69,6 +69,7 @@ async function run(
     await scheduler.run(Promise.all(ids.map(async (id, i) => {
       const node = tracer.host(id, scheduler, {
         random: new Random(id),
+        hasStalls: true,
         log: (text) => problems.push(text),
         logBudget: new LogBudget(() => scheduler.now()),
       }, {
