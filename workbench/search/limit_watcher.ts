@@ -21,6 +21,11 @@ export interface EarlyLimits {
   readonly msgsPerOp?: number;
   /** The limit of the longest time until a value is in every read, in ms. */
   readonly max?: number;
+  /**
+   * A lower limit of that time, which ends the run only if it is exceeded before
+   * `stopsBefore` ms have passed.
+   */
+  readonly excess?: { readonly max: number; readonly stopsBefore: number };
   /** The number of messages between servers up to which the run continues anyway. */
   readonly minMessages: number;
 }
@@ -51,6 +56,8 @@ export class LimitWatcher {
   readonly #acknowledged = new Map<unknown, number>();
   #messages = 0;
   #miss: EarlyMiss | undefined;
+  /** The time at which the lower limit was first exceeded, in ms. */
+  firstExcessAt: number | undefined;
 
   constructor(run: SimulatedRun, private readonly limits: EarlyLimits) {
     const mean = run.rate * run.timeLimitSeconds;
@@ -89,9 +96,17 @@ export class LimitWatcher {
       const oldest = this.#acknowledged.entries().find(([value]) =>
         !values.has(value)
       );
-      if (oldest) {
-        this.#compare("max", Math.floor(request.time - oldest[1]), time);
-      }
+      if (oldest) this.#onLatency(Math.floor(request.time - oldest[1]), time);
+    }
+  }
+
+  #onLatency(atLeast: number, time: number): void {
+    this.#compare("max", atLeast, time);
+    const { excess } = this.limits;
+    if (excess === undefined || atLeast < excess.max) return;
+    this.firstExcessAt ??= time;
+    if (time < excess.stopsBefore) {
+      this.#miss ??= { figure: "max", atLeast, time };
     }
   }
 

@@ -42,6 +42,7 @@ import {
 } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { CertainFailure } from "./failure_watcher.ts";
 import { LimitMissed } from "./limit_watcher.ts";
 import { type SeedPoolOptions } from "./pool/options.ts";
 import { MessageStorm } from "./storm_detector.ts";
@@ -294,6 +295,10 @@ export class SeedWorker {
       if (error instanceof MessageStorm) return stormVerdict(error);
       if (error instanceof LimitMissed) {
         return { ...abortedVerdict(error.message), miss: error.miss };
+      }
+      if (error instanceof CertainFailure) {
+        const failsAfter = error.operations;
+        return { ...abortedVerdict(error.message), failsAfter };
       }
       if (error instanceof RunError) {
         denials.scan(error.message);

@@ -9,6 +9,7 @@ import type {
   SimulationSettings,
 } from "@glomers/cluster/simulation";
 import { fingerprint, LiveDocument, trace } from "@glomers/store/document";
+import { FailureWatcher } from "./failure_watcher.ts";
 import { LimitWatcher } from "./limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
 import { StormDetector } from "./storm_detector.ts";
@@ -29,18 +30,24 @@ interface JobHost extends SimulationSettings {
  *
  * @throws {ProgramError} if the program exceeds a limit
  * @throws {LimitMissed} if a benchmark can no longer meet its limits
+ * @throws {CertainFailure} if a run of fly.io's test can no longer pass
  */
 export async function runJob(
-  { run, faultPlan, exploration, want, limits, maxMessages = Infinity }:
-    PortableJob,
-  { simulate, main = run.program, loops, ...host }: JobHost,
+  job: PortableJob,
+  { simulate, main = job.run.program, loops, ...host }: JobHost,
 ): Promise<{ simulation: Simulation; verdict: Verdict }> {
+  const { run, faultPlan, exploration, want, limits } = job;
   const recorder = want === "events" || want === "events-without-variables"
     ? new EventRecorder(host.mapPaths)
     : undefined;
   const document = recorder && new LiveDocument();
-  const storm = new StormDetector(maxMessages, main, host.mapPaths);
+  const storm = new StormDetector(
+    job.maxMessages ?? Infinity,
+    main,
+    host.mapPaths,
+  );
   const watcher = limits && new LimitWatcher(run, limits);
+  const failures = job.stopsAtFailure ? new FailureWatcher(run) : undefined;
   const simulation = await simulate({
     ...host,
     ...recorder?.settings,
@@ -49,6 +56,7 @@ export async function runJob(
     exploration,
     wantsFigures: host.wantsFigures || want === "figures",
     keepJournal: want === "trace",
+    watch: (history, check) => failures?.watch(history, check),
     onMessage(event) {
       recorder?.settings.onMessage(event);
       document?.onMessage(event);
@@ -62,6 +70,7 @@ export async function runJob(
       loops?.check();
       storm.check();
       watcher?.check();
+      failures?.onEvent(time);
     },
     onNodeRun: loops === undefined ? host.onNodeRun : (node, time) => {
       loops.onNodeRun(node, time);
@@ -83,6 +92,7 @@ export async function runJob(
     ...want === "events" && { fingerprint: fingerprint(simulation) },
     ...want === "trace" && { trace: trace(history, journal) },
     ...want === "figures" && { figures: simulation.figures },
+    ...watcher && { firstExcessAt: watcher.firstExcessAt },
   };
   return { simulation, verdict };
 }

@@ -69,6 +69,8 @@ export interface PortableJob {
   readonly maxMessages?: number;
   /** The limits at which a benchmark is aborted. */
   readonly limits?: EarlyLimits;
+  /** Whether the run is aborted once it must fail under Maelstrom's rules. */
+  readonly stopsAtFailure?: boolean;
   /** The real time after which a loop aborts the run with its line, in ms. */
   readonly loopLimit?: number;
 }
@@ -170,6 +172,10 @@ export interface Verdict extends UncaughtCount, Exercised {
   readonly hasStalled?: boolean;
   /** The reason why the run could no longer meet the job's `limits`. */
   readonly miss?: EarlyMiss;
+  /** The time at which a latency first reached the job's `limits.excess`, in ms. */
+  readonly firstExcessAt?: number;
+  /** The number of operations after which `stopsAtFailure` ended the run. */
+  readonly failsAfter?: number;
   /** The loop that exceeded the job's `loopLimit`. */
   readonly loop?: Pick<ProgramError, "message" | "position">;
   /**

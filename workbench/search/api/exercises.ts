@@ -5,8 +5,10 @@
  */
 export {
   checkStage,
+  runFlyIoTest,
   scripted,
   seedCount,
+  type StageCheckOptions,
   TRACED_STAGE_SHRINK_RUNS,
 } from "../exercises/check_stage.ts";
 export {
@@ -20,6 +22,20 @@ export {
   withFlyIoLimits,
 } from "../exercises/fly_io.ts";
 export {
+  describeExcess,
+  describeLevels,
+  failed,
+  flyIoFailure,
+  type Level,
+  levelOf,
+  needsFlyIoTest,
+  type Outcome,
+  type Outcomes,
+  PASSED,
+  problemOf,
+  undecided,
+} from "../exercises/levels.ts";
+export {
   benchmarkFlags,
   burstFlags,
   extremeFlags,
@@ -27,13 +43,14 @@ export {
 } from "../exercises/stage_jobs.ts";
 export {
   exceededLimits,
+  FIGURE_NAMES,
+  FIGURE_TITLES,
   type FigureRange,
+  formatFigure,
   medianFigures,
   stageFigures,
 } from "../exercises/stage_figures.ts";
 export {
-  type Level,
-  levelOf,
   type SeedResult,
   type StageResult,
 } from "../exercises/stage_result.ts";

@@ -4,37 +4,42 @@
  *
  * @module
  */
-import { type Figures, type Stage } from "@glomers/exercises";
+import { type Stage } from "@glomers/exercises";
 import { type SimulatedRun, STAGE_OPTIONS } from "@glomers/cluster/options";
 import { type SeedJob, type Verdict } from "../verdict.ts";
+import { Benchmark } from "./benchmark.ts";
 import {
   describeChance,
-  flyIoFlags,
   flyIoRuns,
-  isStricterThanFlyIo,
   passesFlyIo,
   withFlyIoLimits,
 } from "./fly_io.ts";
-import { benchmarkFlags, runWith, stageJob } from "./stage_jobs.ts";
-import { type Seeds } from "../seeds.ts";
-import { type FailingRun, withScript } from "../shrink/failing_run.ts";
+import {
+  describeExcess,
+  failed,
+  flyIoFailure,
+  type Level,
+  type Outcome,
+  type Outcomes,
+  PASSED,
+  problemOf,
+} from "./levels.ts";
+import { runWith, stageJob } from "./stage_jobs.ts";
+import { runOne, type Seeds } from "../seeds.ts";
+import {
+  type FailingRun,
+  operationsOf,
+  withScript,
+} from "../shrink/failing_run.ts";
 import {
   type FoundFailure,
   type ReducedFailure,
   reduceFailure,
   type ReduceOptions,
 } from "../reduce_failure.ts";
-import { messageLimit, MIN_MESSAGE_LIMIT } from "../message_limit.ts";
-import {
-  closeCallNotes,
-  exceededLimits,
-  furtherRuns,
-  medianFigures,
-  NEAR,
-  rangeOf,
-  stageFigures,
-} from "./stage_figures.ts";
-import { type Level, type StageResult } from "./stage_result.ts";
+import { messageLimit } from "../message_limit.ts";
+import { describeCloseCall } from "./stage_figures.ts";
+import { type StageResult } from "./stage_result.ts";
 
 /**
  * The number of processes that the search may start for an executable. Starting
@@ -43,10 +48,6 @@ import { type Level, type StageResult } from "./stage_result.ts";
 const MAX_PROCESSES = 36;
 /** The largest number of runs for an executable. */
 const MAX_TRACED_SEEDS = 16;
-
-/** The most runs of a benchmark that is near a limit. */
-const MAX_BENCHMARKS = 9;
-const MAX_TRACED_BENCHMARKS = 5;
 
 /** The budget for a failure, in runs. It is small because a learner is waiting. */
 export const STAGE_SHRINK_RUNS = 800;
@@ -73,18 +74,24 @@ export interface StageCheckOptions
    */
   readonly hasFewerRuns?: boolean;
   readonly runner: Seeds;
-  /**
-   * The only level to check. By default, the status is that of the strict level,
-   * and a program that fails it can still get credit for fly.io's test.
-   */
+  /** The level to check. @default "strict" */
   readonly level?: Level;
   /** Called whenever the result changes, including the final change. */
   readonly onProgress?: (result: StageResult) => void;
   readonly signal?: AbortSignal;
   /** Whether to skip the remaining seeds once a seed has failed. */
   readonly stopAtFirstFailure?: boolean;
-  /** Whether a slow benchmark ends once it can no longer meet its limits. */
-  readonly stopAtMissedLimit?: boolean;
+  /**
+   * Whether a run ends once it can no longer meet its limits, or pass fly.io's
+   * test. The runner must support both.
+   */
+  readonly stopsEarly?: boolean;
+  /**
+   * The number of messages above which a failing run ends the check as it is.
+   *
+   * @default Infinity
+   */
+  readonly largeFailure?: number;
   /** Shrinks and explains a failure. @default `reduceFailure` on the runner */
   readonly reduce?: (
     failure: FoundFailure,
@@ -126,7 +133,7 @@ export const scripted = (
     : withScript({ run, verdict });
 
 /**
- * Runs the seeds of a stage and shrinks the first failure. If every seed is
+ * Runs the seeds of one level and shrinks the first failure. If every seed is
  * valid, measures the program and applies the stage's limits.
  *
  * @throws the signal's reason if the check is aborted, or the runner's error
@@ -138,15 +145,35 @@ export function checkStage(
   return new StageChecker(stage, options).run();
 }
 
+/**
+ * Runs fly.io's test for its outcome alone, without shrinking a failure.
+ *
+ * @throws the signal's reason if the test is aborted, or the runner's error
+ */
+export async function runFlyIoTest(
+  stage: Stage,
+  options: StageCheckOptions,
+): Promise<Outcomes> {
+  const { outcomes } = await checkStage(stage, {
+    ...options,
+    level: "fly.io",
+    stopAtFirstFailure: true,
+    reduce: (failure) => Promise.resolve({ ...failure, runs: 0 }),
+  });
+  return outcomes;
+}
+
 const numbersFrom = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
 /** One check of a program, from the first seed to the result. */
 class StageChecker {
   readonly #isFlyIo: boolean;
+  /** Whether fly.io sets limits. The benchmark is then fly.io's test. */
+  readonly #hasFlyIoLimits: boolean;
   readonly #hasFewerRuns: boolean | undefined;
+  readonly #benchmark: Benchmark | undefined;
   readonly #jobs: readonly SeedJob[];
-  readonly #measured = new Map<Figures, FailingRun>();
   #result: StageResult;
 
   constructor(
@@ -156,6 +183,11 @@ class StageChecker {
     const { isExecutable, hasFewerRuns = isExecutable, level } = options;
     this.#hasFewerRuns = hasFewerRuns;
     this.#isFlyIo = level === "fly.io";
+    this.#hasFlyIoLimits =
+      withFlyIoLimits(stage).benchmark.limits !== undefined;
+    this.#benchmark = this.#isFlyIo && !this.#hasFlyIoLimits
+      ? undefined
+      : new Benchmark(stage, { ...options, hasFewerRuns });
     this.#jobs = this.#seedJobs();
     this.#result = {
       status: "running",
@@ -164,82 +196,102 @@ class StageChecker {
         status: "pending",
       })),
       exceeded: [],
+      outcomes: {},
     };
   }
 
   async run(): Promise<StageResult> {
     this.#update({});
-    const hasPassed = await this.#passes();
-    const { first } = this.#result;
+    await this.#performAll();
+    const { first, exceeded } = this.#result;
     if (first?.verdict.valid === true) {
       const note =
         `Maelstrom would not accept the run with seed ${first.run.seed}, ` +
         "although our checkers found no violation in it.";
       this.#update({ notes: [note] });
-    } else if (first !== undefined) await this.#shrink(first);
-    if (first?.verdict.asMaelstrom && this.#isFlyIo) {
-      this.#note(describeChance(first.run));
+    } else if (first !== undefined && !this.#isLarge(first)) {
+      await this.#shrink(first);
     }
-    if (!hasPassed && this.options.level === undefined) await this.#tryFlyIo();
+    const hasPassed = first === undefined && exceeded.length === 0;
     this.#update({
       status: hasPassed ? "passed" : "failed",
-      ...this.#isFlyIo && { passesOnFlyIo: hasPassed },
+      outcomes: this.#outcomes(),
     });
     return this.#result;
   }
 
-  /** Runs the seeds and the benchmark, and returns whether all of them pass. */
-  async #passes(): Promise<boolean> {
-    const benchmarks = this.#isFlyIo ? [] : this.#firstBenchmarkJobs();
+  /** Runs the seeds, and then the benchmark until its figures are settled. */
+  async #performAll(): Promise<void> {
+    const benchmarks = this.#isFlyIo ? [] : this.#benchmarkJobs();
     // A benchmark that follows the seeds directly leaves no worker idle. A
     // runner that cannot abandon it must know first that it is needed.
     const batches = this.options.runner.abandon
       ? [[...this.#jobs, ...benchmarks]]
       : [this.#jobs, benchmarks];
     for (const jobs of batches) if (!this.#hasFailed) await this.#perform(jobs);
-    const { limits = {} } = this.stage.benchmark;
-    const maxRuns = this.#hasFewerRuns ? MAX_TRACED_BENCHMARKS : MAX_BENCHMARKS;
-    while (!this.#hasFailed && this.#measured.size > 0) {
-      const count = furtherRuns([...this.#measured.keys()], limits, maxRuns);
-      if (count === 0) return this.#meetsLimits();
-      await this.#perform(this.#benchmarkJobs(count));
+    while (this.#result.first === undefined) {
+      const jobs = this.#benchmarkJobs();
+      if (jobs.length === 0) {
+        return this.#update({ ...this.#benchmark?.performance() });
+      }
+      await this.#perform(jobs);
     }
-    return !this.#hasFailed;
   }
 
   async #perform(jobs: readonly SeedJob[]): Promise<void> {
     const { runner, stopAtFirstFailure } = this.options;
-    const isMeasured = !this.#isFlyIo || this.#hasFlyIoLimits();
-    for await (const [job, verdict] of runner.all(jobs)) {
+    for await (const [job, answer] of runner.all(jobs)) {
       const index = this.#jobs.indexOf(job);
+      const { run, verdict } = answer.failsAfter === undefined
+        ? { run: scripted(job, answer), verdict: answer }
+        : await this.#failureOfPrefix(job, answer.failsAfter);
       if (job.want === "figures" && !this.#hasFailed) {
-        this.#judgeBenchmark(job, verdict);
+        this.#judgeBenchmark({ run, verdict });
       }
-      if (index >= 0 && !verdict.miss) this.#judgeSeed(index, job, verdict);
+      if (index >= 0 && !verdict.miss) this.#judgeSeed(index, { run, verdict });
       const hasMoreSeeds = index >= 0 && index < this.#jobs.length - 1;
-      if (this.#hasFailed && (stopAtFirstFailure || !hasMoreSeeds)) {
-        return runner.abandon?.();
+      const isLast = stopAtFirstFailure || !hasMoreSeeds ||
+        this.#isLarge(this.#result.first);
+      if (this.#hasFailed && isLast) return runner.abandon?.();
+      if (this.#benchmark && !hasMoreSeeds) {
+        this.#update({ status: "measuring" });
       }
-      if (isMeasured && !hasMoreSeeds) this.#update({ status: "measuring" });
     }
   }
 
-  get #hasFailed(): boolean {
-    const { first, exceeded } = this.#result;
-    return first !== undefined || exceeded.length > 0;
+  /**
+   * Repeats only the operations after which a run's failure was certain, so that
+   * it has an ordinary verdict and a replay. If that run passes, the whole one
+   * decides.
+   */
+  async #failureOfPrefix(job: SeedJob, length: number): Promise<FailingRun> {
+    const perform = async (run: SimulatedRun): Promise<FailingRun> => {
+      const again = { ...job, run, stopsAtFailure: false };
+      return { run, verdict: (await runOne(this.options.runner, again))! };
+    };
+    const prefix = await perform({
+      ...job.run,
+      keepOps: numbersFrom(0, length),
+    });
+    return prefix.verdict.valid === false ? prefix : await perform(job.run);
   }
 
-  #hasFlyIoLimits(): boolean {
-    return withFlyIoLimits(this.stage).benchmark.limits !== undefined;
+  get #hasFailed(): boolean {
+    return this.#result.first !== undefined ||
+      this.#benchmark?.isClearMiss === true;
+  }
+
+  #isLarge(failure: FailingRun | undefined): boolean {
+    const { largeFailure = Infinity } = this.options;
+    return failure !== undefined && failure.verdict.messages > largeFailure;
   }
 
   #seedJobs(): SeedJob[] {
-    const { stage, options: { program, host } } = this;
+    const { stage, options: { program, host, stopsEarly } } = this;
     if (this.#isFlyIo) {
-      // If fly.io sets limits, the benchmark is its command.
-      if (this.#hasFlyIoLimits()) return this.#firstBenchmarkJobs();
+      if (this.#hasFlyIoLimits) return this.#benchmarkJobs();
       return flyIoRuns(stage, program, this.#hasFewerRuns).map((run) =>
-        this.#jobFor(run)
+        this.#complete({ run, stopsAtFailure: stopsEarly })
       );
     }
     // The benchmark does without these switches, because they add latency.
@@ -247,13 +299,16 @@ class StageChecker {
     return numbersFrom(1, seedCount(stage, this.#hasFewerRuns)).map(
       (number) => {
         const job = stageJob(stage, program, number);
-        return { ...job, ...this.#jobFor({ ...job.run, switchAtLocks }) };
+        return this.#complete({ ...job, run: { ...job.run, switchAtLocks } });
       },
     );
   }
 
-  #judgeSeed(index: number, job: SeedJob, verdict: Verdict): void {
-    const run = scripted(job, verdict);
+  #benchmarkJobs(): SeedJob[] {
+    return this.#benchmark?.nextJobs().map((job) => this.#complete(job)) ?? [];
+  }
+
+  #judgeSeed(index: number, { run, verdict }: FailingRun): void {
     const isValid = this.#isFlyIo
       ? passesFlyIo(this.stage, run, verdict)
       : !failsStage(verdict, index + 1);
@@ -269,67 +324,10 @@ class StageChecker {
     });
   }
 
-  #firstBenchmarkJobs(): SeedJob[] {
-    const { seeds, limits } = this.stage.benchmark;
-    const { program, isExecutable, stopAtMissedLimit } = this.options;
-    const jobs = this.#benchmarkJobs(this.#hasFewerRuns ? 1 : seeds);
-    if (!stopAtMissedLimit || limits === undefined) return jobs;
-    // TypeScript finishes a smaller run in a moment, which gives exact figures.
-    const minMessages = isExecutable || program.endsWith(".wasm")
-      ? 0
-      : MIN_MESSAGE_LIMIT;
-    // Only a clear miss may end the check. The watcher's own bound on the number
-    // of requests already leaves that margin for the messages.
-    const max = limits.max && limits.max * NEAR.max;
-    return jobs.map((job) => ({
-      ...job,
-      limits: { ...limits, max, minMessages },
-    }));
-  }
-
-  /** Returns the next runs of the benchmark. */
-  #benchmarkJobs(count: number): SeedJob[] {
-    const flags = benchmarkFlags(this.stage);
-    return numbersFrom(this.#measured.size + 1, count).map((number) => ({
-      ...this.#jobFor(
-        runWith(flags, this.options.program, `benchmark-${number}`),
-      ),
-      want: "figures",
-    }));
-  }
-
-  #judgeBenchmark({ run }: SeedJob, verdict: Verdict): void {
-    const { miss, figures } = verdict;
-    if (miss !== undefined) {
-      const timeLimitSeconds = Math.min(
-        run.timeLimitSeconds,
-        Math.ceil(miss.time / 1000),
-      );
-      const overLimit = { run: { ...run, timeLimitSeconds }, verdict };
-      this.#update({ miss, exceeded: [miss.figure], overLimit });
-    } else if ((verdict.asMaelstrom ?? verdict).valid !== true) {
-      this.#update({ first: { run, verdict } });
-    } else if (figures === undefined) {
-      throw new Error(`the run with seed ${run.seed} returned no figures`);
-    } else this.#measured.set(stageFigures(figures), { run, verdict });
-  }
-
-  #meetsLimits(): boolean {
-    const { limits } = this.stage.benchmark;
-    const runs = [...this.#measured.keys()];
-    const figures = medianFigures(runs);
-    const range = rangeOf(runs);
-    const exceeded = exceededLimits(figures, limits);
-    const name = exceeded.at(-1);
-    const worst = name && runs.find((run) => run[name] === range.high[name]);
-    this.#update({
-      figures,
-      exceeded,
-      ...runs.length > 1 && { range },
-      ...worst && { overLimit: this.#measured.get(worst) },
-    });
-    for (const note of closeCallNotes(runs, limits)) this.#note(note);
-    return exceeded.length === 0;
+  #judgeBenchmark({ run, verdict }: FailingRun): void {
+    if (verdict.miss || (verdict.asMaelstrom ?? verdict).valid === true) {
+      this.#benchmark?.add({ run, verdict });
+    } else this.#update({ first: { run, verdict } });
   }
 
   async #shrink(first: FailingRun): Promise<void> {
@@ -340,7 +338,7 @@ class StageChecker {
       : STAGE_SHRINK_RUNS;
     // A run of fly.io's test can be a hundred times as large as a stage's run.
     const cost = this.#isFlyIo
-      ? Math.max(1, first.verdict.mainOperations / USUAL_REQUESTS)
+      ? Math.max(1, operationsOf(first).length / USUAL_REQUESTS)
       : 1;
     const options: ReduceOptions = {
       runs: Math.ceil(budget / cost),
@@ -357,45 +355,43 @@ class StageChecker {
     });
   }
 
-  /** Runs fly.io's test if the failure may be due to the stage's strictness. */
-  async #tryFlyIo(): Promise<void> {
-    const { stage, options } = this;
-    const { first } = this.#result;
-    if (flyIoFlags(stage) === undefined) return;
-    if (first?.verdict.isAborted) {
-      const note =
-        "fly.io's test was not tried, because this run had to be stopped.";
-      return this.#note(note);
+  #outcomes(): Outcomes {
+    const { first, smallest = first } = this.#result;
+    if (first !== undefined && smallest !== undefined) {
+      return this.#isFlyIo
+        ? {
+          "fly.io": flyIoFailure(smallest.verdict, describeChance(first.run)),
+        }
+        : { strict: failed(problemOf(smallest.verdict)) };
     }
-    const isStricter = first === undefined
-      ? !this.#hasFlyIoLimits()
-      : await isStricterThanFlyIo(stage, first.run, options.runner);
-    if (!isStricter) return this.#update({ passesOnFlyIo: false });
-    this.#update({ status: "comparing" });
-    const test = new StageChecker(stage, {
-      ...options,
-      level: "fly.io",
-      stopAtFirstFailure: true,
-      onProgress: undefined,
-    });
-    this.#update({ passesOnFlyIo: await test.#passes() });
-    if (test.#result.first === undefined) return;
-    const { run, verdict: failure } = test.#result.first;
-    // A run without Maelstrom's verdict has reached a limit of the simulator.
-    const note = failure.asMaelstrom === undefined
-      ? `fly.io's test could not finish. ${failure.explanation[0]}`
-      : `The node also fails fly.io's test${
-        failure.kinds.length > 0 ? ` (${failure.kinds.join(", ")})` : ""
-      }. ${describeChance(run)}`;
-    this.#note(note);
+    const outcome = this.#outcomeOfFigures();
+    const remarks = describeCloseCall(
+      this.#benchmark?.figures ?? [],
+      this.stage.benchmark.limits,
+    );
+    const reason = [outcome.reason ?? [], remarks].flat().join(" ");
+    return {
+      ...!this.#isFlyIo && { strict: outcome },
+      ...(this.#isFlyIo || this.#hasFlyIoLimits) &&
+        { "fly.io": reason ? { ...outcome, reason } : outcome },
+    };
   }
 
-  #jobFor(given: SimulatedRun): SeedJob {
+  #outcomeOfFigures(): Outcome {
+    const { figures, exceeded, miss } = this.#result;
+    if (exceeded.length === 0) return PASSED;
+    const known = miss ? { [miss.figure]: miss.atLeast } : figures!;
+    return failed(describeExcess(this.stage, known, exceeded, Boolean(miss)));
+  }
+
+  /** Adds the level's checks and the program's settings to a job. */
+  #complete(job: SeedJob): SeedJob {
     const run = this.#isFlyIo
-      ? { ...given, asMaelstrom: true }
-      : { ...given, ...STAGE_OPTIONS };
+      ? { ...job.run, maelstromRules: true }
+      : { ...job.run, ...STAGE_OPTIONS };
     const { isExecutable, host, args = run.args, env } = this.options;
     return {
+      ...job,
       run: {
         ...run,
         args,
@@ -405,10 +401,6 @@ class StageChecker {
       },
       maxMessages: messageLimit(run),
     };
-  }
-
-  #note(note: string): void {
-    this.#update({ notes: [...this.#result.notes ?? [], note] });
   }
 
   #update(change: Partial<StageResult>): void {

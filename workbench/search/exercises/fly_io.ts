@@ -8,11 +8,9 @@ import { type Stage } from "@glomers/exercises";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   challenges,
-  knownWorkload,
   runArguments,
   targetsOf,
 } from "@glomers/cluster/workloads";
-import { runOne, type Seeds } from "../seeds.ts";
 import { runWith } from "./stage_jobs.ts";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type Verdict } from "../verdict.ts";
@@ -126,39 +124,7 @@ export function passesFlyIo(
 
 /** Says that Maelstrom need not repeat a failure of fly.io's test. */
 export function describeChance({ faultScript }: SimulatedRun): string {
-  const conditions = faultScript
-    ? "a partition as long as the one"
-    : "the faults and the timing";
-  return `Maelstrom can draw ${conditions} in the failed run, but may not do so every time.`;
-}
-
-/**
- * Checks whether a failing run demands more than fly.io's test, because it is
- * longer or because the checks of that test accept it.
- */
-export async function isStricterThanFlyIo(
-  stage: Stage,
-  run: SimulatedRun,
-  seeds: Seeds,
-): Promise<boolean> {
-  const flags = flyIoFlags(stage);
-  if (flags === undefined) return false;
-  const { own, availability, timeLimitSeconds } = runWith(
-    flags,
-    run.program,
-    run.seed,
-  );
-  if (run.timeLimitSeconds > timeLimitSeconds) return true;
-  // The varied flags shape the requests, and the others select the checks.
-  const varied = Object.keys(knownWorkload(run.workload)?.variations ?? {})
-    .map((name) => [name, run.own[name]]);
-  const verdict = await runOne(seeds, {
-    run: {
-      ...run,
-      own: { ...own, ...Object.fromEntries(varied) },
-      availability,
-      asMaelstrom: true,
-    },
-  });
-  return verdict?.asMaelstrom?.valid === true;
+  return faultScript
+    ? "Our test has a long partition, which only some runs on Maelstrom have."
+    : "Maelstrom's runs are random, so a rare bug can pass some of them.";
 }

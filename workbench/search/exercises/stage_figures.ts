@@ -7,7 +7,19 @@ import { type Figures } from "@glomers/exercises";
 import { type BasicFigures } from "@glomers/cluster";
 import { medianOf } from "../sweep/statistics.ts";
 
-const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
+export const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
+
+export const FIGURE_TITLES: Readonly<Record<keyof Figures, string>> = {
+  msgsPerOp: "messages per operation",
+  median: "median latency",
+  max: "maximum latency",
+};
+
+export function formatFigure(name: keyof Figures, value: number): string {
+  return name === "msgsPerOp"
+    ? `${Number(value.toFixed(2))}`
+    : `${Math.round(value)} ms`;
+}
 
 /**
  * The factor within which a figure is near its limit, because other seeds may
@@ -75,8 +87,8 @@ export function furtherRuns(
   return needed;
 }
 
-/** Returns a note if only some of the runs meet the limits. */
-export function closeCallNotes(
+/** Returns a sentence if only some of the runs meet the limits. */
+export function describeCloseCall(
   runs: readonly Figures[],
   limits?: Partial<Figures>,
 ): string[] {

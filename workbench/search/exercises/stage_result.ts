@@ -9,10 +9,8 @@ import { type Figures } from "@glomers/exercises";
 import { type EarlyMiss } from "../limit_watcher.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
+import { type Outcomes } from "./levels.ts";
 import { type FigureRange } from "./stage_figures.ts";
-
-/** A level of passing: the stage's own check, or fly.io's easier test. */
-export type Level = "strict" | "fly.io";
 
 /** The result of a check, or its progress so far. */
 export interface StageResult {
@@ -20,7 +18,6 @@ export interface StageResult {
     | "running"
     | "shrinking"
     | "measuring"
-    | "comparing"
     | "passed"
     | "failed";
   /** One entry for each seed of the check, in order. */
@@ -33,11 +30,8 @@ export interface StageResult {
   readonly stoppedBy?: StopReason;
   /** The explanation of the smallest run, once shrinking has ended. */
   readonly explanation?: Explanation;
-  /**
-   * Whether the program has passed fly.io's test. After a failure that is due
-   * to the stage's strictness, that test runs while the status is `comparing`.
-   */
-  readonly passesOnFlyIo?: boolean;
+  /** The outcomes of the levels that the check has decided, once it has ended. */
+  readonly outcomes: Outcomes;
   /** Observations that do not affect the status. */
   readonly notes?: readonly string[];
   /** The medians of the benchmark's runs, which follow only if every seed passed. */
@@ -46,21 +40,13 @@ export interface StageResult {
   readonly range?: FigureRange;
   /** The figures that did not stay below the stage's limits. */
   readonly exceeded: readonly (keyof Figures)[];
-  /** The run with the worst value of the last of those figures. */
+  /** A shortened run of the benchmark that shows why they are too high. */
   readonly overLimit?: FailingRun;
   /**
-   * The reason why the benchmark ended early. There are no figures then, and the
-   * requests of `overLimit` end soon after the miss.
+   * The reason why the benchmark ended early, and the number of its runs that did.
+   * There are no figures then.
    */
-  readonly miss?: EarlyMiss;
-}
-
-/** Returns the highest level that a check has established, if any. */
-export function levelOf(
-  { status, passesOnFlyIo }: StageResult,
-): Level | undefined {
-  if (passesOnFlyIo) return "fly.io";
-  return status === "passed" ? "strict" : undefined;
+  readonly miss?: EarlyMiss & { readonly runs: number };
 }
 
 /** The state of one seed. A seed stays `pending` if the check ends early. */

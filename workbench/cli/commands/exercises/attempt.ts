@@ -6,33 +6,32 @@
  */
 import { number, optional, toggle, UsageError } from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
-import { RunError } from "@glomers/common";
-import { NodeStuck, UnsupportedError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
 import { type Stage } from "@glomers/exercises";
 import {
+  describeLevels,
   describeStrictness,
   FLY_IO_CREDIT,
   flyIoFlags,
   type Level,
+  levelOf,
   seedCount,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
-import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
-import {
-  type NodeTarget,
-  relativePathNotes,
-} from "../../project/node_target.ts";
+import { relativePathNotes } from "../../project/node_target.ts";
 import { type Project } from "../../project/project.ts";
 import { type SourceWatcher } from "../../project/source_watcher.ts";
 import { shrinkFlags } from "@glomers/search/shrink-flags";
+import {
+  type AttemptResult,
+  CANNOT_RUN,
+  checkLevels,
+  requestedLevel,
+} from "./check_levels.ts";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
-import { describeRacesWithoutBurst, RaceCheck } from "./race_check.ts";
-import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type SelectedStage } from "./select_stage.ts";
-import { checkBySimulation, type PooledSettings } from "./simulated_check.ts";
 import { StagePools, STANDSTILL_SECONDS } from "./stage_pools.ts";
 import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
 
@@ -84,32 +83,12 @@ export interface AttemptOptions extends CheckSettings {
   readonly watcher?: SourceWatcher;
 }
 
-/** The result of a check. */
-export interface AttemptResult {
-  /** The highest level that passed, if any. */
-  readonly level?: Level;
-  /** Whether the check ran in real time. */
-  readonly realTime?: boolean;
-  /** Whether the node was simulated as WebAssembly. */
-  readonly isModule?: boolean;
-  /** Whether the program could not be built or loaded. */
-  readonly isBroken?: boolean;
-  /** Whether this machine cannot simulate the program. */
-  readonly isUnchecked?: boolean;
-  /** Whether the node passed, but only some of the seeds were simulated. */
-  readonly isShort?: boolean;
-  /** Whether a node never waited. */
-  readonly isStuck?: boolean;
-  /** Whether the check for races was incomplete. */
-  readonly skippedRaces?: boolean;
-}
-
 /** Returns whether a check reached the level that the learner asked for. */
 export function hasPassed(
-  { level }: AttemptResult,
-  { flyIoOnly }: CheckSettings,
+  { outcomes }: AttemptResult,
+  settings: CheckSettings,
 ): boolean {
-  return level === (flyIoOnly ? "fly.io" : "strict");
+  return outcomes[requestedLevel(settings)]?.status === "passed";
 }
 
 /**
@@ -133,6 +112,7 @@ export async function attemptStage(
   project.current = stage.id;
   const outcome = await buildAndCheck(project, selection, options);
   const code = conclude(project, stage, outcome, options);
+  options.signal.throwIfAborted();
   if (!outcome.isShort || options.watcher === undefined) return code;
   inform(
     `\nUntil you save a file, stage ${stage.id} is checked with all seeds.\n`,
@@ -161,7 +141,8 @@ function conclude(
     );
     return 0;
   }
-  saveOutcome(project, stage, isWeaker ? undefined : outcome.level, passed);
+  const level = levelOf(outcome.outcomes);
+  saveOutcome(project, stage, isWeaker ? undefined : level, passed);
   if (outcome.isBroken) return 2;
   const next = nextUnsolved(project, stage)?.stage;
   if (passed) {
@@ -170,7 +151,7 @@ function conclude(
     return 0;
   }
   const suggestions = formatSuggestions([
-    outcome.level === "fly.io"
+    level === "fly.io"
       ? [`${stage.id} --fly-io-only`, "Pass at fly.io's level and go on"]
       : [`task ${stage.id}`, "Read the task"],
     suggestHelp(project, stage),
@@ -233,8 +214,8 @@ export async function buildAndCheck(
     await (watcher && target.build ? watcher.build(build) : build());
   const hasFewerRuns = language.isTraced && !allSeeds;
   const outcome: AttemptResult = program === undefined
-    ? { isBroken: true }
-    : await check(stage, { ...target, program }, {
+    ? { outcomes: { [requestedLevel(options)]: CANNOT_RUN }, isBroken: true }
+    : await checkLevels(stage, { ...target, program }, {
       ...options,
       pools,
       hasFewerRuns,
@@ -242,101 +223,23 @@ export async function buildAndCheck(
       rebuild: buildCommand(project, target),
     });
   const runs = seedCount(stage, hasFewerRuns);
-  const isShort = outcome.level === "strict" && !realTime && runs < stage.seeds;
+  const level = levelOf(outcome.outcomes);
+  const isShort = level === "strict" && !realTime && runs < stage.seeds;
   if (isShort) {
     const purpose =
       `This was a short check, with ${runs} of the stage's ${stage.seeds} runs. To find rarer bugs`;
     inform(`\n${formatSuggestions([[`${stage.id} --all-seeds`, purpose]])}`);
   }
-  if (outcome.level === undefined) {
+  if (level === undefined) {
     for (const note of relativePathNotes(project.root, args)) {
       inform(`\n${wrap(note)}`);
     }
   }
-  inform(`\n${formatOutcome(stage, outcome, options)}`);
+  const levels = describeLevels(stage, outcome.outcomes).map((parts) =>
+    wrap(parts.join(" "), "  ").trimStart()
+  );
+  inform(`\n${levels.join("\n")}\n\n${formatOutcome(stage, outcome, options)}`);
   return { ...outcome, isShort };
-}
-
-/** Checks the stage's runs, and then the races of a node that passed them. */
-async function check(
-  stage: Stage,
-  target: NodeTarget,
-  options: AttemptOptions & PooledSettings,
-): Promise<AttemptResult> {
-  await using races = new RaceCheck(stage, target, options);
-  const outcome = await checkRuns(stage, target, {
-    ...options,
-    onProgress: races.follow,
-  });
-  if (outcome.level !== "strict") return outcome;
-  const { language } = target;
-  if (language.races === undefined) {
-    const note = describeRacesWithoutBurst(
-      language,
-      target.program,
-      options.realTime,
-      options.pools.hasTracedPython,
-    );
-    if (note !== undefined) inform(`\n${wrap(note)}`);
-    return outcome;
-  }
-  const passed = await races.finish(outcome.isModule);
-  if (passed === false) return {};
-  return { ...outcome, skippedRaces: passed !== true };
-}
-
-async function checkRuns(
-  stage: Stage,
-  target: NodeTarget,
-  options: AttemptOptions & PooledSettings,
-): Promise<AttemptResult> {
-  if (options.realTime) {
-    const level = await checkInRealTime(stage, target.program, options);
-    return { level, realTime: true };
-  }
-  try {
-    return await simulate(stage, target, options);
-  } catch (error) {
-    if (!(error instanceof RunError)) throw error;
-    inform(`\n${error.message}`);
-    return {
-      isBroken: true,
-      isUnchecked: error instanceof UnsupportedError,
-      isStuck: error instanceof NodeStuck,
-    };
-  }
-}
-
-/**
- * Simulates the program, or else its build for WebAssembly.
- *
- * @throws {UnsupportedError} if neither can be simulated
- * @throws {RunError} if the program cannot run at all
- */
-async function simulate(
-  stage: Stage,
-  target: NodeTarget,
-  settings: PooledSettings,
-): Promise<AttemptResult> {
-  const { program, language: { isTraced, wasi } } = target;
-  try {
-    const level = await checkBySimulation(stage, program, isTraced, settings);
-    return { level };
-  } catch (error) {
-    if (!(error instanceof UnsupportedError) || wasi === undefined) throw error;
-    if (error instanceof NodeStuck) throw error;
-    inform(error.message);
-  }
-  inform("The node will be simulated as WebAssembly, with the same runs.");
-  const module = buildModule(target, wasi);
-  // Only a check builds the module.
-  const rebuild = `check stage ${stage.id} again`;
-  const level = await checkBySimulation(stage, module, false, {
-    ...settings,
-    rebuild,
-    onProgress: undefined,
-  });
-  return { level, isModule: true };
 }
 
 function formatOutcome(
@@ -359,9 +262,12 @@ function formatOutcome(
   }
   const passed = hasPassed(outcome, settings);
   const manner = outcome.realTime ? " in real time" : "";
-  if (!passed && outcome.level === "fly.io") {
+  if (!passed && levelOf(outcome.outcomes) === "fly.io") {
     return `${wrap(describeStrictness(stage))}\n\n` +
       `Stage ${stage.id} failed at our stricter level${manner}.\n${FLY_IO_CREDIT}`;
+  }
+  if (outcome.outcomes[requestedLevel(settings)]?.status === "not decided") {
+    return `Stage ${stage.id} did not pass, because fly.io's test has no result.`;
   }
   const test = settings.flyIoOnly ? " fly.io's test" : "";
   const caveat = outcome.skippedRaces

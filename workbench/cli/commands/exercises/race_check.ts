@@ -4,10 +4,14 @@
  *
  * @module
  */
-import { type Validity } from "@glomers/checkers/history";
 import { type Stage } from "@glomers/exercises";
 import { UnsupportedError } from "@glomers/cluster/errors";
-import { burstFlags, type StageResult } from "@glomers/search/exercises";
+import {
+  burstFlags,
+  type Outcome,
+  type StageResult,
+  undecided,
+} from "@glomers/search/exercises";
 import { type FailingRun } from "@glomers/search";
 import { inform } from "@glomers/terminal";
 import { buildForRaces } from "../../project/build_for_races.ts";
@@ -27,6 +31,8 @@ const HINT = "In this run, many handlers overlapped, and threads paused " +
   "briefly at locks, atomic variables and channels. Another handler can " +
   "change the state between any two of those operations. Make a read and the " +
   "write that depends on it a single step, and likewise a whole transaction.";
+
+const INCOMPLETE = undecided("Races between threads were not fully checked");
 
 /** Says which races were sought in a language that has no burst. */
 export function describeRacesWithoutBurst(
@@ -89,9 +95,9 @@ export class RaceCheck implements AsyncDisposable {
    * Waits for the burst, and prints the result.
    *
    * @param isModule whether the other runs had to use WebAssembly
-   * @returns whether the node passed, or "unknown" if the check was incomplete
+   * @returns the outcome, which is not decided if the check was incomplete
    */
-  async finish(isModule: boolean = false): Promise<Validity> {
+  async finish(isModule: boolean = false): Promise<Outcome> {
     const { signal } = this.settings;
     if (isModule) await this[Symbol.asyncDispose]();
     inform("\nChecking for races between threads");
@@ -99,11 +105,11 @@ export class RaceCheck implements AsyncDisposable {
       await (this.#early ?? this.#prepare(signal, isModule));
     signal.throwIfAborted();
     if (warning) inform(warning);
-    if (program === undefined) return "unknown";
+    if (program === undefined) return INCOMPLETE;
     const isRefused = burst instanceof UnsupportedError;
     if (isRefused) {
       inform(burst.message);
-      if (program.endsWith(".wasm")) return "unknown";
+      if (program.endsWith(".wasm")) return INCOMPLETE;
       inform("For that reason, this check runs in real time.");
     }
     // Only a check builds this program.
@@ -112,13 +118,15 @@ export class RaceCheck implements AsyncDisposable {
       rebuild: `check stage ${this.stage.id} again`,
     };
     const isSimulated = burst !== undefined && !isRefused;
-    const passed = isSimulated
+    const outcome = isSimulated
       ? await judgeBurst(burst, settings)
       : await burstInRealTime(burstFlags(this.stage), program, settings);
-    if (passed === "unknown") inform("The run was inconclusive. Try again.");
-    else if (passed) inform(wrap(describePass(isSimulated, hasDetector)));
-    else inform(`\n${wrap(HINT)}`);
-    return passed && warning ? "unknown" : passed;
+    const { status } = outcome;
+    if (status === "not decided") {
+      inform("The run was inconclusive. Try again.");
+    } else if (status === "failed") inform(`\n${wrap(HINT)}`);
+    else inform(wrap(describePass(isSimulated, hasDetector)));
+    return status === "passed" && warning ? INCOMPLETE : outcome;
   }
 
   async #prepare(signal: AbortSignal, asModule?: boolean): Promise<Prepared> {

@@ -6,16 +6,22 @@
  */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Validity } from "@glomers/checkers/history";
 import { type Stage } from "@glomers/exercises";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { inform } from "@glomers/terminal";
 import {
+  describeExcess,
   exceededLimits,
   extremeFlags,
+  failed,
+  flyIoFailure,
   flyIoFlags,
-  type Level,
+  type Outcome,
+  type Outcomes,
+  PASSED,
+  problemOf,
   stageFigures,
+  undecided,
   withFlyIoLimits,
   withWorstCase,
 } from "@glomers/search/exercises";
@@ -50,36 +56,39 @@ const testOf = (
 
 /**
  * Runs the extremes of a stage's claims, and its benchmark if the stage has
- * limits. Returns the level that passed, if any.
+ * limits.
  */
 export async function checkInRealTime(
   stage: Stage,
   program: string,
   settings: CheckSettings,
-): Promise<Level | undefined> {
+): Promise<Outcomes> {
   checkExecutable(program);
-  const tryFlyIo = () => runFlyIoTest(stage, program, settings);
-  if (settings.flyIoOnly) return await tryFlyIo();
+  if (settings.flyIoOnly) {
+    return await flyIoTestInRealTime(stage, program, settings);
+  }
   const { flags, limits } = stage.benchmark;
   for (const [index, extreme] of extremeFlags(stage).entries()) {
     // The seed gives every check the same kinds of request.
     const seeded = `${extreme} --seed ${index + 1}`;
-    const { valid } = await runOnce(seeded, program, settings);
-    if (valid !== true) return await tryFlyIo();
+    const result = await runOnce(seeded, program, settings);
+    if (result.valid !== true) return { strict: failed(problemOf(result)) };
   }
-  if (limits === undefined) return "strict";
+  if (limits === undefined) return { strict: PASSED };
   const measured = await runOnce(flags, program, settings);
-  if (measured.valid !== true) return await tryFlyIo();
-  if (await meetsLimits(stage, measured, settings)) return "strict";
-  return withFlyIoLimits(stage).benchmark.limits ? undefined : await tryFlyIo();
+  if (measured.valid !== true) return { strict: failed(problemOf(measured)) };
+  const strict = await applyLimits(stage, measured, settings);
+  // If fly.io sets the limits, the benchmark is its test.
+  const isFlyIoTest = withFlyIoLimits(stage).benchmark.limits !== undefined;
+  return { strict, ...isFlyIoTest && { "fly.io": strict } };
 }
 
-/** Runs the burst of the check for races, and returns its verdict. */
+/** Runs the burst of the check for races, and returns its outcome. */
 export async function burstInRealTime(
   flags: string,
   program: string,
   settings: CheckSettings,
-): Promise<Validity> {
+): Promise<Outcome> {
   const options: TestOptions = {
     ...testOf(flags, program, settings),
     // A timeout on a busy machine is not a race.
@@ -88,24 +97,26 @@ export async function burstInRealTime(
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
   // Under contention, some type of request may never succeed.
-  if (result.valid === "unknown" && result.workload.valid === true) return true;
-  if (result.valid !== false) return result.valid;
+  if (
+    result.valid === "unknown" ? result.workload.valid === true : result.valid
+  ) {
+    return PASSED;
+  }
+  if (result.valid === "unknown") return undecided(problemOf(result));
   await printFailedRun(result, testCommandFor(options), settings, [
     MAY_NOT_REPEAT,
   ]);
-  return false;
+  return failed(problemOf(result));
 }
 
-/** Runs fly.io's test, if there is one, and returns its level if it passes. */
-async function runFlyIoTest(
+/** Runs fly.io's test of a stage that has one. */
+export async function flyIoTestInRealTime(
   stage: Stage,
   program: string,
   settings: CheckSettings,
-): Promise<Level | undefined> {
-  const flags = flyIoFlags(stage);
-  if (flags === undefined) return undefined;
+): Promise<Outcomes> {
   const options = testOf(
-    `${flags} --show-maelstrom-verdict --seed fly-1`,
+    `${flyIoFlags(stage)} --maelstrom-rules --seed fly-1`,
     program,
     settings,
   );
@@ -114,37 +125,31 @@ async function runFlyIoTest(
   );
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
+  const replay = testCommandFor(options);
   if (result.asMaelstrom?.valid === true) {
-    const measured = { ...result, replay: testCommandFor(options) };
-    const passed = await meetsLimits(
-      withFlyIoLimits(stage),
-      measured,
-      settings,
-    );
-    return passed ? "fly.io" : undefined;
+    const limited = withFlyIoLimits(stage);
+    return {
+      "fly.io": await applyLimits(limited, { ...result, replay }, settings),
+    };
   }
-  if (settings.flyIoOnly) {
-    await printFailedRun(result, testCommandFor(options), settings, [
-      MAY_NOT_REPEAT,
-    ]);
-  } else inform("That test failed too.");
-  return undefined;
+  if (settings.flyIoOnly) await printFailedRun(result, replay, settings);
+  return { "fly.io": flyIoFailure(result, MAY_NOT_REPEAT) };
 }
 
 /** Compares a run with a stage's limits, and prints the comparison. */
-async function meetsLimits(
+async function applyLimits(
   stage: Stage,
   measured: RepeatableResult,
   { rebuild }: CheckSettings,
-): Promise<boolean> {
+): Promise<Outcome> {
   const { limits } = stage.benchmark;
-  if (limits === undefined) return true;
+  if (limits === undefined) return PASSED;
   const figures = stageFigures(basicFigures(measured));
   const exceeded = exceededLimits(figures, limits);
   inform(`\n${formatFigures(stage, stage.benchmark.flags, figures, exceeded)}`);
-  if (exceeded.length === 0) return true;
+  if (exceeded.length === 0) return PASSED;
   await explainMissedLimits(exceeded, measured, measured.replay, rebuild);
-  return false;
+  return failed(describeExcess(stage, figures, exceeded));
 }
 
 /** Runs a test, and prints its cause of failure if it is not valid. */

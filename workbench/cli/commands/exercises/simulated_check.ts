@@ -11,8 +11,13 @@ import { inform } from "@glomers/terminal";
 import {
   benchmarkFlags,
   checkStage,
-  type Level,
-  levelOf,
+  failed,
+  type Outcome,
+  type Outcomes,
+  PASSED,
+  problemOf,
+  runFlyIoTest,
+  type StageCheckOptions,
   type StageResult,
   TRACED_STAGE_SHRINK_RUNS,
 } from "@glomers/search/exercises";
@@ -49,8 +54,6 @@ import { formatFigures, formatMiss } from "./stage_text.ts";
 
 /** The number of runs per worker that may be queued for an executable. */
 const QUEUED_RUNS = 8;
-/** The length of the run that is stored to explain a missed limit. */
-const SAMPLE_SECONDS = 4;
 
 export interface PooledSettings extends CheckSettings {
   readonly pools: StagePools;
@@ -61,7 +64,7 @@ export interface PooledSettings extends CheckSettings {
 }
 
 /**
- * Simulates the seeds of a stage, and returns the level that passed, if any.
+ * Simulates the seeds of a stage, prints the result, and returns the outcomes.
  *
  * @throws {UnsupportedError} if the program cannot be simulated here
  * @throws {RunError} if the program cannot run at all
@@ -71,7 +74,7 @@ export async function checkBySimulation(
   program: string,
   isExecutable: boolean,
   settings: PooledSettings,
-): Promise<Level | undefined> {
+): Promise<Outcomes> {
   const { pool, openPool } = settings.pools.open(program, isExecutable);
   const result = await runSeeds(
     stage,
@@ -88,23 +91,18 @@ export async function checkBySimulation(
     const { length } = result.seeds.filter(({ status }) => status === "passed");
     // In fly.io's test, the heading of the figures counts the same runs.
     if (length > 1 && !settings.flyIoOnly) {
-      inform(`All ${length} runs of the strict check were valid.`);
+      inform(
+        `All ${length} runs under the stage's load and faults were valid.`,
+      );
     } else if (length > 0) inform("Every run was valid.");
     inform(`\n${performance}`);
   }
   if (overLimit !== undefined) {
     const { signal, rebuild } = settings;
-    // A high maximum can be a single event, but the other misses show throughout.
-    const isSampled = exceeded.some((name) => name !== "max") &&
-      overLimit.run.timeLimitSeconds > SAMPLE_SECONDS;
-    const run = isSampled
-      ? { ...overLimit.run, timeLimitSeconds: SAMPLE_SECONDS }
-      : overLimit.run;
-    if (isSampled) {
-      inform(
-        `\nThe details below are from a run with ${SAMPLE_SECONDS} s of requests.`,
-      );
-    }
+    const { run } = overLimit;
+    inform(
+      `\nThe details below are from a run with ${run.timeLimitSeconds} s of requests.`,
+    );
     // A shortened run should be valid too.
     const expected = {
       ...overLimit.verdict,
@@ -115,7 +113,7 @@ export async function checkBySimulation(
     const progress = new StageProgress("Storing the run for its report");
     // Unlike a failure, this run is not worth waiting for after an interruption.
     const stored = await replayIntoStore(
-      miss || isSampled ? { run, verdict: expected } : overLimit,
+      { run, verdict: expected },
       (options) =>
         openPool({ ...options, signal, onProgress: progress.showRun }),
     )
@@ -134,7 +132,48 @@ export async function checkBySimulation(
     );
   }
   for (const note of result.notes ?? []) inform(`\nNote: ${note}`);
-  return levelOf(result);
+  return result.outcomes;
+}
+
+/**
+ * Simulates fly.io's test after a strict failure, and shows only its progress.
+ *
+ * @throws {RunError} if the program cannot run at all
+ */
+export async function simulateFlyIoTest(
+  stage: Stage,
+  program: string,
+  isExecutable: boolean,
+  settings: PooledSettings,
+): Promise<Outcomes> {
+  const { pool } = settings.pools.open(program, isExecutable);
+  inform("\nRunning fly.io's test. Ctrl-C keeps the failure above.");
+  using progress = new StageProgress("fly.io's test is running");
+  using resources = new DisposableStack();
+  settings.pools.onProgress = progress.showRun;
+  resources.defer(() => settings.pools.onProgress = undefined);
+  resources.defer(() => pool.abandon());
+  return await runFlyIoTest(stage, {
+    ...optionsFor(program, isExecutable, settings),
+    runner: ignoringLimits(pool),
+  });
+}
+
+function optionsFor(
+  program: string,
+  isExecutable: boolean,
+  { invocation, hasFewerRuns, signal }: PooledSettings,
+): Omit<StageCheckOptions, "runner"> {
+  return {
+    program,
+    ...invocation,
+    isExecutable: isExecutable || undefined,
+    host: hostOf(program, isExecutable),
+    hasFewerRuns,
+    stopAtFirstFailure: true,
+    stopsEarly: true,
+    signal,
+  };
 }
 
 /**
@@ -157,16 +196,16 @@ export async function simulateBurst(
   return { run, verdict: await pool.run({ run }) };
 }
 
-/** Returns whether a burst passed, and prints its failure otherwise. */
+/** Returns the outcome of a burst, and prints its failure if it has one. */
 export async function judgeBurst(
   { run, verdict }: FailingRun,
   settings: PooledSettings,
-): Promise<boolean> {
+): Promise<Outcome> {
   const { signal, pools } = settings;
   const { pool, openPool } = pools.open(run.program, run.isExecutable === true);
   // Under contention, some type of request may never succeed.
   if (verdict.valid === "unknown" ? verdict.isHistoryValid : verdict.valid) {
-    return true;
+    return PASSED;
   }
   const investigate = await secureFailure(
     { run, verdict },
@@ -186,7 +225,7 @@ export async function judgeBurst(
   const smallest = await investigate();
   if (signal.reason !== SOURCE_CHANGED) await printFailure(smallest, settings);
   signal.throwIfAborted();
-  return false;
+  return failed(problemOf(smallest.verdict));
 }
 
 async function runSeeds(
@@ -214,20 +253,14 @@ async function runSeeds(
   const shrinkingRunner = ignoringLimits(pool);
   let hasFailed = false;
   const result = await checkStage(stage, {
-    program,
-    ...settings.invocation,
-    isExecutable: isExecutable || undefined,
-    host: hostOf(program, isExecutable),
-    hasFewerRuns: settings.hasFewerRuns,
+    ...optionsFor(program, isExecutable, settings),
     // Once a seed has failed, a limit of the simulator must not hide the
     // failure.
     runner: {
       ...runner,
       all: (runs) => (hasFailed ? shrinkingRunner : runner).all(runs),
     },
-    level: settings.flyIoOnly ? "fly.io" : undefined,
-    stopAtFirstFailure: true,
-    stopAtMissedLimit: true,
+    level: settings.flyIoOnly ? "fly.io" : "strict",
     async reduce(found, { runs, nodeCost }) {
       const occasion = `\nSeed ${found.run.seed} failed`;
       const investigate = await secureFailure(found, occasion, {
@@ -251,7 +284,6 @@ async function runSeeds(
       progress.show(state);
       settings.onProgress?.(state);
     },
-    signal,
   }).catch((error) => {
     pool.abandon();
     throw error;

@@ -23,7 +23,6 @@ export class StageProgress extends ProgressLine {
       running: `${formatBar(passed / seeds.length)} ${passed} of ${
         counted(seeds.length, "seed")
       } passed`,
-      comparing: "Running fly.io's test",
       measuring: "All seeds passed. Measuring performance",
     };
     const text = this.#activity = activities[status];

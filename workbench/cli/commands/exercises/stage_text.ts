@@ -11,7 +11,10 @@ import {
   benchmarkFlags,
   describeSearch,
   describeStrictness,
+  FIGURE_NAMES,
+  FIGURE_TITLES,
   type FigureRange,
+  formatFigure,
   seedCount,
   type StageResult,
 } from "@glomers/search/exercises";
@@ -32,17 +35,6 @@ const WITHOUT_LIBRARY = "This project has no node library, so your program " +
 
 /** A command without the program's name, and a description of its effect. */
 export type Suggestion = readonly [command: string, purpose: string];
-
-const figureNames: Readonly<Record<keyof Figures, string>> = {
-  msgsPerOp: "messages per operation",
-  median: "median latency",
-  max: "maximum latency",
-};
-const figureKeys: readonly (keyof Figures)[] = [
-  "msgsPerOp",
-  "median",
-  "max",
-];
 
 /** Breaks a paragraph into lines, each of which starts with `margin`. */
 export function wrap(paragraph: string, margin: string = ""): string {
@@ -147,21 +139,15 @@ function formatCriterion(stage: Stage, seeds: number): string {
     ),
     ...stricter ? [wrap(describeStrictness(stage))] : [],
   ];
-  const limits = figureKeys.flatMap((key) => {
+  const limits = FIGURE_NAMES.flatMap((key) => {
     const limit = benchmark.limits?.[key];
     if (limit === undefined) return [];
-    return [`  ${figureNames[key]}: below ${formatFigure(key, limit)}`];
+    return [`  ${FIGURE_TITLES[key]}: below ${formatFigure(key, limit)}`];
   });
   if (limits.length > 0) {
     lines.push("Under the load of the task, it must also meet these limits:");
   }
   return [...lines, ...limits].join("\n");
-}
-
-function formatFigure(key: keyof Figures, value: number): string {
-  return key === "msgsPerOp"
-    ? `${Number(value.toFixed(2))}`
-    : `${Math.round(value)} ms`;
 }
 
 const benchmarkHeading = (flags: string, runs: number = 1): string =>
@@ -172,7 +158,7 @@ const benchmarkHeading = (flags: string, runs: number = 1): string =>
 /** Says why a benchmark ended early. */
 export function formatMiss(
   stage: Stage,
-  { figure, atLeast, time }: NonNullable<StageResult["miss"]>,
+  { figure, atLeast, time, runs }: NonNullable<StageResult["miss"]>,
 ): string {
   const { id, benchmark: { limits = {} } } = stage;
   const limit = formatFigure(figure, limits[figure]!);
@@ -181,6 +167,9 @@ export function formatMiss(
       formatFigure(figure, atLeast)
     } after its acknowledgment.`
     : "The nodes had already sent more messages than that allows for the whole run.";
+  const others = runs > 1
+    ? ` ${counted(runs - 1, "other seed")} also missed a limit.`
+    : "";
   return [
     benchmarkHeading(benchmarkFlags(stage)),
     wrap(
@@ -188,8 +177,8 @@ export function formatMiss(
         (time / 1000).toFixed(1)
       } s, because this figure was ` +
         `too high: the ${
-          figureNames[figure]
-        } must stay below ${limit}. ${evidence}`,
+          FIGURE_TITLES[figure]
+        } must stay below ${limit}. ${evidence}${others}`,
       "  ",
     ),
     formatSuggestions([[`sweep ${id} --seeds 1`, "Measure a whole run"]]),
@@ -205,10 +194,10 @@ export function formatFigures(
   range?: FigureRange,
 ): string {
   const { limits, reference } = benchmark;
-  const rows = figureKeys.map((key) => {
+  const rows = FIGURE_NAMES.map((key) => {
     const limit = limits?.[key];
     return [
-      figureNames[key],
+      FIGURE_TITLES[key],
       formatFigure(key, figures[key]),
       ...range
         ? [

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { linesOf } from "@glomers/common";
 import { FLY_IO_CREDIT } from "@glomers/search/exercises";
-import { Learner } from "@glomers/test-support/system";
+import { denoEnvironment, Learner, RUN_SH } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 const read = (path: string): string =>
@@ -93,6 +94,76 @@ Deno.test(
     assert.deepEqual(learner.project.progressOf("1"), { failing: true });
     learner.solve("echo.ts");
     await expectExit(learner, "1 --fly-io-only --real-time", 0);
+    assert.deepEqual(learner.project.progressOf("1"), { failing: true });
+  },
+);
+
+/** Discards a message that arrives after a newer one. Constant latency has none. */
+const NEEDS_ORDER = `import { json, message } from "./lib/maelstrom.ts";
+export default (node) => {
+  const values = new Set(), newest = new Map();
+  let serial = 0;
+  node.on(message("pass", { serial: json, from: json, message: json }), (body) => {
+    if (body.serial < newest.get(body.from)) return;
+    newest.set(body.from, body.serial);
+    values.add(body.message);
+  });
+  node.serve("broadcast", {
+    topology: () => ({ type: "topology_ok" }),
+    read: () => ({ type: "read_ok", messages: [...values] }),
+    broadcast({ message }) {
+      values.add(message);
+      const body = { type: "pass", message, from: node.id, serial: ++serial };
+      for (const peer of node.peers) node.send(peer, body);
+      return { type: "broadcast_ok" };
+    },
+  });
+};`;
+
+Deno.test(
+  "levels: fly.io's test also runs after a failure that needs harsher timing",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.write("broadcast.ts", NEEDS_ORDER);
+    assert.match(
+      await expectExit(learner, "3b --shrink-runs 0", 1),
+      /^Our strict check: failed\. \w[^]*^fly\.io's test: passed\.$/m,
+    );
+  },
+);
+
+Deno.test(
+  "levels: Ctrl-C during fly.io's test keeps the strict failure",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    // The exception fails only the strict check. The loop outlasts this test.
+    learner.write(
+      "echo.ts",
+      `export default (node) => {
+        node.after(1, () => undefined.field);
+        node.after(9000, () => { for (;;); });
+        node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+      };`,
+    );
+    const child = new Deno.Command(RUN_SH, {
+      args: ["1", "--jobs", "1", "--seed-timeout", "60"],
+      cwd: learner.root,
+      env: denoEnvironment(),
+      stdout: "piped",
+      stderr: "null",
+    }).spawn();
+    const lines: string[] = [];
+    for await (const line of linesOf(child.stdout)) {
+      lines.push(line);
+      if (line.startsWith("Running fly.io's test")) child.kill("SIGINT");
+    }
+    assert.match(
+      lines.join("\n"),
+      /^replay [^]*^Our strict check: failed[^]*^fly\.io's test: not decided. It was interrupted/m,
+    );
+    assert.equal((await child.status).code, 130);
     assert.deepEqual(learner.project.progressOf("1"), { failing: true });
   },
 );

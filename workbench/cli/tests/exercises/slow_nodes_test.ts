@@ -54,7 +54,7 @@ for (
         "n0",
         "stuck",
         '{"type":"echo"',
-        "fly.io's test was not tried",
+        "fly.io's test: not decided. A run could not finish",
       );
     },
   );

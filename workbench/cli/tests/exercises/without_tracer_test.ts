@@ -39,13 +39,18 @@ async function expectStage(
   learner: Learner,
   id: string,
   answer: string,
-  outcome: "passed" | "failing",
+  outcome: "passed" | "passedFlyIo" | "failing",
 ): Promise<string> {
   const { project, root } = learner;
   const { exercise, stage } = findStage(id)!;
   learner.write(project.language.source(exercise.id), answer);
+  const { failing: _, ...passes } = project.progressOf(id);
   const text = await expectExit(outcome === "passed" ? 0 : 1, id, root);
-  assert.deepEqual(project.progressOf(id), { [outcome]: true }, text);
+  assert.deepEqual(
+    project.progressOf(id),
+    { ...passes, [outcome]: true },
+    text,
+  );
   if (outcome === "passed") {
     const runs = seedCount(stage, project.language.isTraced);
     assert.ok(text.includes(` ${runs} runs`), text);
@@ -87,7 +92,7 @@ Deno.test(
     const locked = solution("go/locked.go");
     const unlocked = locked.replace(/.*mutex\.\w+\(\)/g, "");
     assert.match(
-      await expectStage(learner, "6a", unlocked, "failing"),
+      await expectStage(learner, "6a", unlocked, "passedFlyIo"),
       /main\.go:\d+/,
     );
     await expectStage(learner, "6a", locked, "passed");
@@ -116,7 +121,7 @@ Deno.test(
     );
     assert.deepEqual(learner.project.progressOf("2"), {});
 
-    const text = await expectStage(learner, "2", RUST_RACE, "failing");
+    const text = await expectStage(learner, "2", RUST_RACE, "passedFlyIo");
     const [, replay] = /^replay .*? (simulate .*)/m.exec(text) ??
       assert.fail(text);
     await expectExit(1, replay, learner.root);

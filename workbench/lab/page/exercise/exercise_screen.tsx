@@ -66,13 +66,13 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const setCode = (text: string) =>
     work.setCode(exercise, text === starter ? undefined : text);
 
-  const { status, source, marker, error } = check.state;
+  const { status, source, outcomes, marker, error } = check.state;
   const mark = useMemo(() => markOf(error, file), [error, file]);
   const shownMarker = step.position ? step.marker : marker;
   const last = status === "idle" ? work.lastResult(stage) : undefined;
   const checkedCode = source?.files[file] ?? last?.code;
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
-  const level = check.state.result ? levelOf(check.state.result) : last?.level;
+  const level = last ? last.level : levelOf(outcomes ?? {});
   const isSolved = level !== undefined && !isOutdated;
   // An ordinary effect runs after the result is painted, so a prompt reload
   // would lose the pass.
@@ -87,6 +87,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
       headline: headlineOf(check.state),
       reason: finding ? plain(finding.headline) : error?.message,
       level,
+      outcomes,
     });
   }, [status, source, finding]);
 

@@ -4,9 +4,12 @@
  * @module
  */
 import {
+  describeLevels,
   describeStrictness,
   FLY_IO_CREDIT,
   type Level,
+  levelOf,
+  type Outcomes,
 } from "@glomers/search/exercises";
 import { type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
@@ -42,7 +45,8 @@ export function Result(
   const mood = last
     ? (last.level === "strict" ? "good" : "bad")
     : moodOf(state);
-  const isFlyIoOnly = result?.passesOnFlyIo || last?.level === "fly.io";
+  const outcomes = status === "checking" ? undefined : (last ?? state).outcomes;
+  const isFlyIoOnly = (last?.level ?? levelOf(outcomes ?? {})) === "fly.io";
   const headline = last?.headline ?? headlineOf(state, passedLevel);
   // After an edit, the line number may refer to different code.
   const lineLink = marker && !isOutdated && (
@@ -56,16 +60,21 @@ export function Result(
     >
       <div class="scrolled">
         <header>
-          <p
-            data-level={isFlyIoOnly ? "fly.io" : undefined}
-            class={isFlyIoOnly && !isOutdated ? "small credit" : "small soft"}
-          >
-            {isOutdated
-              ? "You have edited the code since this check."
-              : isFlyIoOnly
-              ? FLY_IO_CREDIT
-              : captionOf(stage, state)}
-          </p>
+          {(isOutdated || isFlyIoOnly || !outcomes) && (
+            <p
+              data-level={isFlyIoOnly ? "fly.io" : undefined}
+              class={isFlyIoOnly && !isOutdated ? "small credit" : "small soft"}
+            >
+              {isOutdated
+                ? "You have edited the code since this check."
+                : isFlyIoOnly
+                ? FLY_IO_CREDIT
+                : captionOf(stage, state)}
+            </p>
+          )}
+          {outcomes && !isOutdated && (
+            <Levels stage={stage} outcomes={outcomes} />
+          )}
           {isFlyIoOnly && <p class="small">{describeStrictness(stage)}</p>}
           <h2>{headline}</h2>
           <p class="unseen" role="status">
@@ -137,23 +146,35 @@ export function Result(
   );
 }
 
-function moodOf({ status, result }: CheckState): string {
-  if (status === "passed") return "good";
-  return status === "failed" || result?.first !== undefined ? "bad" : "";
+/** The outcomes of both levels in one line, which opens to show the reasons. */
+function Levels({ stage, outcomes }: { stage: Stage; outcomes: Outcomes }) {
+  const levels = describeLevels(stage, outcomes);
+  return (
+    <details class="levels small">
+      <summary>{levels.map(([verdict]) => verdict).join(" ")}</summary>
+      {levels.map((parts) => <p key={parts[0]}>{parts.join(" ")}</p>)}
+    </details>
+  );
 }
 
-function captionOf(stage: Stage, { status, result }: CheckState): string {
+function moodOf({ status, result, outcomes }: CheckState): string {
+  if (status === "passed") return "good";
+  const hasFailed = outcomes?.strict?.status === "failed" ||
+    result?.first !== undefined;
+  return hasFailed ? "bad" : "";
+}
+
+function captionOf(
+  stage: Stage,
+  { status, result, outcomes }: CheckState,
+): string {
   if (status === "stopped") return "The check was stopped.";
+  if (status === "checking" && outcomes) return "Running fly.io's test …";
   if (status === "checking" && result?.status === "shrinking") {
     return "Searching for a smaller failing run …";
   }
   if (status === "checking" && result?.status === "measuring") {
     return "Measuring performance …";
-  }
-  if (result?.status === "comparing") {
-    return status === "checking"
-      ? "Running fly.io's test …"
-      : "fly.io's test could not finish.";
   }
   return `Stage ${stage.id}, one run per seed`;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { allStages, type Exercise, type Stage } from "@glomers/exercises";
-import type { Level } from "@glomers/search/exercises";
+import type { Level, Outcomes } from "@glomers/search/exercises";
 import { type SavedValues } from "../storage/saved_values.ts";
 
 /** The last part of the key that records a pass at each level. */
@@ -21,6 +21,8 @@ export interface LastResult {
   /** The finding or the error, if the check failed. */
   readonly reason?: string;
   readonly level?: Level;
+  /** The outcomes of both levels, unless an earlier release saved the result. */
+  readonly outcomes?: Outcomes;
 }
 
 /** A typed view of the saved values that belong to the exercises. */

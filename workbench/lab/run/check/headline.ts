@@ -4,7 +4,7 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import { type Level } from "@glomers/search/exercises";
+import { type Level, levelOf } from "@glomers/search/exercises";
 import { type CheckState } from "./stage_check.ts";
 
 /**
@@ -13,7 +13,7 @@ import { type CheckState } from "./stage_check.ts";
  * @param passedLevel the highest level at which the stage has ever passed
  */
 export function headlineOf(
-  { status, result, error }: CheckState,
+  { status, result, outcomes = {}, error }: CheckState,
   passedLevel?: Level,
 ): string {
   if (status === "idle") {
@@ -24,7 +24,7 @@ export function headlineOf(
   const failed = seeds.filter(({ status }) => status === "failed").length;
   const passed = seeds.filter(({ status }) => status === "passed").length;
   if (failed > 0) {
-    const noun = result?.passesOnFlyIo ? "stricter run" : "run";
+    const noun = levelOf(outcomes) === "fly.io" ? "stricter run" : "run";
     return `${failed} of ${counted(failed + passed, noun)} failed`;
   }
   if (error !== undefined) return "A run could not finish";

@@ -8,9 +8,16 @@ import { type Stage } from "@glomers/exercises";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   checkStage,
+  failed,
+  needsFlyIoTest,
+  type Outcome,
+  type Outcomes,
+  problemOf,
+  runFlyIoTest,
   scripted,
   stageJob,
   type StageResult,
+  undecided,
 } from "@glomers/search/exercises";
 import { type Explanation } from "@glomers/analysis/explanation";
 import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
@@ -60,6 +67,8 @@ export interface CheckState {
   /** The program that was checked. */
   readonly source?: ProgramSource;
   readonly result?: StageResult;
+  /** The outcomes of the levels that have been tried. */
+  readonly outcomes?: Outcomes;
   /** The reason why the program could not be loaded or run to its end. */
   readonly error?: ErrorReport;
   readonly shown?: ShownRun;
@@ -68,12 +77,18 @@ export interface CheckState {
 }
 
 /**
- * The number of messages above which a failing run ends the check, because the
- * remaining seeds and shrinking would take minutes.
+ * The number of messages above which a failing run ends the strict check, because
+ * the remaining seeds and shrinking would take minutes.
  */
 const LARGE_FAILURE = 50_000;
 /** The number of jobs per worker that are queued ahead of their results. */
 const LOOKAHEAD = 4;
+
+const STATUS_AFTER = {
+  "passed": "passed",
+  "failed": "failed",
+  "not decided": "stopped",
+} as const;
 
 const failureOf = (error: unknown): ErrorReport =>
   error instanceof JobFailed ? error.failure : internalErrorReport(error);
@@ -111,35 +126,57 @@ export class StageCheck {
         this.#failedBefore;
     this.state = { status: "checking", source };
     this.#update({});
-    let result: StageResult | undefined;
+    const options = {
+      program: source.main,
+      runner: this.#seeds(source),
+      signal,
+    };
+    let outcomes: Outcomes;
     try {
-      result = await checkStage(this.stage, {
-        program: source.main,
-        runner: this.#seeds(source),
-        signal,
+      ({ outcomes } = await checkStage(this.stage, {
+        ...options,
+        largeFailure: LARGE_FAILURE,
         onProgress: (progress) => signal.aborted || this.#progress(progress),
-      });
+      }));
     } catch (error) {
       if (signal.aborted) return;
-      this.#cancel();
-      result = this.state.result;
-      // A failing run that is already known is more useful than this error.
-      if (result?.first === undefined) return this.#fail(error);
-      return await this.#finish(result);
+      outcomes = { strict: this.#outcomeAfter(error) };
     }
-    if (!signal.aborted) await this.#finish(result);
+    if (signal.aborted) return;
+    this.#update({ outcomes });
+    // The learner can study the failure while fly.io's test runs.
+    const shown = this.#showResult();
+    if (needsFlyIoTest(this.stage, outcomes)) {
+      const flyIo = await runFlyIoTest(this.stage, options).catch((error) => ({
+        "fly.io": undecided(
+          `A run could not finish. ${failureOf(error).message}`,
+        ),
+      }));
+      if (signal.aborted) return;
+      this.#update({ outcomes: { ...outcomes, ...flyIo } });
+    }
+    this.#update({ status: STATUS_AFTER[outcomes.strict!.status] });
+    await shown;
   }
 
   /** Stops the check and keeps its results so far. */
   stop(): void {
     this.#cancel();
-    if (this.state.status === "checking") this.#update({ status: "stopped" });
+    const { status, outcomes } = this.state;
+    if (status !== "checking") return;
+    // Stopping fly.io's test keeps the strict failure.
+    const flyIo = undecided("It was stopped");
+    this.#update(
+      outcomes === undefined
+        ? { status: "stopped" }
+        : { status: "failed", outcomes: { ...outcomes, "fly.io": flyIo } },
+    );
   }
 
   /** Displays a seed's run. The first failing seed shows its smallest run. */
   async show(seed: string): Promise<void> {
-    const { result, status, shown } = this.state;
-    const showsSmallest = status !== "checking" &&
+    const { result, status, outcomes, shown } = this.state;
+    const showsSmallest = (status !== "checking" || outcomes !== undefined) &&
       seed === result?.first?.run.seed && shown?.role !== "smallest" &&
       shown?.role !== "smaller";
     this.#hasChosen = true;
@@ -156,41 +193,43 @@ export class StageCheck {
   #progress(result: StageResult): void {
     const { first } = result;
     const isNew = first !== undefined && !this.state.result?.first;
-    const beginsComparing = result.status === "comparing" &&
-      this.state.result?.status !== "comparing";
     this.#update({ result });
-    // The learner can study the failure while fly.io's test runs.
-    if (beginsComparing && !this.#hasChosen) this.#replayFailure(result);
-    if (!isNew) return;
-    if (first.verdict.messages > LARGE_FAILURE) {
-      this.#cancel();
-      this.#finish(result);
-    } else if (!this.#hasChosen) {
+    if (isNew && !this.#hasChosen) {
       this.#replay("first", first.run.seed, first.run);
     }
   }
 
-  async #finish(result: StageResult): Promise<void> {
-    const status = result.status === "passed" ? "passed" : "failed";
-    this.#update({ status, result });
-    const isExplained = this.state.shown?.explanation !== undefined;
-    if (this.#hasChosen || isExplained) return;
+  /** Ends the other runs after an error, and returns the strict outcome. */
+  #outcomeAfter(error: unknown): Outcome {
+    this.#replaying.abort();
+    this.workers.cancel();
+    // A failing run that is already known is more useful than this error.
+    const first = this.state.result?.first;
+    if (first !== undefined) return failed(problemOf(first.verdict));
+    const { message, isInternal } = this.#showError(error);
+    return isInternal ? undecided(message) : failed(message);
+  }
+
+  /** Displays the run that best represents the strict check. */
+  async #showResult(): Promise<void> {
+    const { result, error } = this.state;
+    if (this.#hasChosen || result === undefined) return;
     if (result.first !== undefined) await this.#replayFailure(result);
+    else if (error !== undefined) return;
     else if (this.#failedBefore) {
       await this.#replay("fixed", this.#failedBefore);
     } else await this.#replay("sample", result.seeds[0].seed);
   }
 
-  #fail(error: unknown): void {
+  #showError(error: unknown): ErrorReport {
     const failure = failureOf(error);
-    const { status, source } = this.state;
-    const outcome = failure.isInternal ? "stopped" : "failed";
+    const { source } = this.state;
     this.#update({
-      status: status === "checking" ? outcome : status,
       error: failure,
       shown: undefined,
       marker: source && errorMarker(failure, source.main),
     });
+    return failure;
   }
 
   async #replayFailure(
@@ -242,7 +281,7 @@ export class StageCheck {
         error: undefined,
       });
     } catch (error) {
-      if (!signal.aborted) this.#fail(error);
+      if (!signal.aborted) this.#showError(error);
     }
   }
 

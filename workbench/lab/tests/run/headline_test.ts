@@ -8,6 +8,7 @@ Deno.test("headline: pending runs do not read as failures", () => {
     status: "running",
     seeds: [{ seed: "1", status: "passed" }, { seed: "2", status: "pending" }],
     exceeded: [],
+    outcomes: {},
   };
   assert.equal(
     headlineOf({ status: "checking", result }),

@@ -4,6 +4,7 @@ import { type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import {
   checkStage,
+  runFlyIoTest,
   seedCount,
   STAGE_SHRINK_RUNS,
   type StageCheckOptions,
@@ -25,6 +26,11 @@ function check(
 ): Promise<StageResult> {
   const runner = runnerOf(program);
   return checkStage(stage, { program: "node.ts", runner, ...options });
+}
+
+async function flyIoStatus(stage: Stage, program: Program) {
+  const options = { program: "node.ts", runner: runnerOf(program) };
+  return (await runFlyIoTest(stage, options))["fly.io"]?.status;
 }
 
 const statusesOf = ({ seeds }: StageResult) =>
@@ -136,17 +142,14 @@ Deno.test("checkStage: an aborted check rejects", async () => {
 });
 
 Deno.test(
-  "checkStage: a failure says whether fly.io's test accepts it",
+  "checkStage: fly.io's test accepts some programs that fail the stage",
   needs("slow"),
   async () => {
     const neverReplicates = await programAt("lessons/txn/your_own.ts");
-    const stricter = await check(fewSeeds("6b"), neverReplicates);
-    assert.deepEqual([stricter.status, stricter.passesOnFlyIo], [
-      "failed",
-      true,
-    ]);
-    const common = await check(fewSeeds("3c"), floodGrid(0));
-    assert.deepEqual([common.status, common.passesOnFlyIo], ["failed", false]);
+    const { status } = await check(fewSeeds("6b"), neverReplicates);
+    assert.equal(status, "failed");
+    assert.equal(await flyIoStatus(fewSeeds("6b"), neverReplicates), "passed");
+    assert.equal(await flyIoStatus(fewSeeds("3c"), floodGrid(0)), "failed");
   },
 );
 
@@ -167,15 +170,17 @@ Deno.test("checkStage: a passing check keeps the notes about ignored replies", a
 });
 
 Deno.test("checkStage: fly.io's test of 3c rejects a node that never retries", async () => {
-  const result = await check(fewSeeds("3c"), floodGrid(1));
-  assert.equal(result.passesOnFlyIo, false);
+  assert.equal(await flyIoStatus(fewSeeds("3c"), floodGrid(1)), "failed");
 });
 
 Deno.test("checkStage: a limit that fly.io lacks does not apply at its level", async () => {
   const stage = fewSeeds("3b");
   const benchmark = { ...stage.benchmark, limits: { msgsPerOp: 1 } };
-  const result = await check({ ...stage, benchmark }, floodGrid(1));
-  assert.deepEqual([result.status, result.passesOnFlyIo], ["failed", true]);
+  const limited = { ...stage, benchmark };
+  const { outcomes } = await check(limited, floodGrid(1));
+  assert.deepEqual(Object.keys(outcomes), ["strict"]);
+  assert.equal(outcomes.strict?.status, "failed");
+  assert.equal(await flyIoStatus(limited, floodGrid(1)), "passed");
 });
 
 Deno.test("checkStage: a language has the same runs and faults on every host", async () => {
@@ -238,7 +243,9 @@ for (
     assert.deepEqual([result.status, result.figures?.median], [status, median]);
     assert.equal(result.range?.runs ?? 1, medians.length);
     assert.equal(result.range?.high.median ?? median, Math.max(...medians));
-    assert.equal(result.notes?.length ?? 0, isClose ? 1 : 0);
+    const { reason = "" } = result.outcomes["fly.io"]!;
+    assert.equal(reason.includes("either way"), isClose);
+    assert.equal(reason.includes(`${median} ms`), status === "failed");
   });
 }
 

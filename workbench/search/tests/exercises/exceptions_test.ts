@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
-import { checkStage } from "../../exercises/check_stage.ts";
+import { checkStage, runFlyIoTest } from "../../exercises/check_stage.ts";
 import { stageJob } from "../../exercises/stage_jobs.ts";
 import { verdictOf } from "../../verdict.ts";
 import { firstFailure, runnerOf, stageNamed } from "./runner.ts";
@@ -20,11 +20,10 @@ const throwing = (error: unknown): Program => (node) => {
 Deno.test("exceptions: a bug fails a stage and its replay, but not fly.io's test", async () => {
   for (const error of [new TypeError("a bug"), "a string"]) {
     const program = throwing(error);
-    const { status, passesOnFlyIo, smallest } = await checkStage(stage, {
-      program: "node.ts",
-      runner: runnerOf(program),
-    });
-    assert.deepEqual([status, passesOnFlyIo], ["failed", true]);
+    const options = { program: "node.ts", runner: runnerOf(program) };
+    const { status, smallest } = await checkStage(stage, options);
+    const { "fly.io": flyIo } = await runFlyIoTest(stage, options);
+    assert.deepEqual([status, flyIo?.status], ["failed", "passed"]);
     const replay = await simulate(parseRun(wordsFor(smallest!.run)), program);
     assert.deepEqual(verdictOf(replay).kinds, ["exception"]);
   }
