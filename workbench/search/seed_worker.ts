@@ -12,14 +12,14 @@ import { traceOf } from "@glomers/maelstrom/basics";
 import { linesOf, stringifyJson } from "@glomers/common";
 import { IS_PACKAGE } from "@glomers/bundles/installation";
 import { currentScope, hostFeatures } from "@glomers/cluster/simulation";
-import { type SeedProgress } from "./seed_progress.ts";
-import { resolveInstalledPackages } from "./installed_packages.ts";
-import { StuckNodeWatcher } from "./stuck_node.ts";
-import { createLogConsole } from "./log_console.ts";
-import { observePermissionErrors } from "./permission_errors.ts";
+import { type SeedProgress } from "./watchers/seed_progress.ts";
+import { resolveInstalledPackages } from "./program/installed_packages.ts";
+import { StuckNodeWatcher } from "./watchers/stuck_node.ts";
+import { createLogConsole } from "./job/log_console.ts";
+import { observePermissionErrors } from "./program/permission_errors.ts";
 import * as machineGuard from "@glomers/cluster/machine-guard";
 import { type InternalErrorReport } from "./verdict.ts";
-import { SeedWorker, type WorkerJob } from "./perform_job.ts";
+import { SeedWorker, type WorkerJob } from "./job/perform_job.ts";
 
 /**
  * Reserves stdout for verdicts by redirecting the program's output to stderr.

@@ -37,9 +37,9 @@ import type { ProgramError } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import type { KnownVariables } from "@glomers/store/document";
-import type { EarlyLimits, EarlyMiss } from "./limit_watcher.ts";
-import { type RunEvents } from "./run_events.ts";
-import type { MessageStorm } from "./storm_detector.ts";
+import type { EarlyLimits, EarlyMiss } from "./watchers/limit_watcher.ts";
+import { type RunEvents } from "./job/run_events.ts";
+import type { MessageStorm } from "./watchers/storm_detector.ts";
 
 /** The point at which a node begins to handle a message. */
 export interface MessageBreakpoint extends Pick<Packet, "id" | "src" | "dest"> {

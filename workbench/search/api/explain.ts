@@ -14,9 +14,9 @@ export {
   type ReduceOptions,
   replayable,
   sizeOfFailure,
-} from "../reduce_failure.ts";
+} from "../failure/reduce_failure.ts";
 export { describeStop } from "../shrink/stop_reason.ts";
-export { explainAsItIs, isFromSearch } from "../explain_as_it_is.ts";
+export { explainAsItIs, isFromSearch } from "../failure/explain_as_it_is.ts";
 export {
   type ExplainedFailure,
   explainFailure,

@@ -5,14 +5,14 @@
  * @module
  */
 export { type Moment } from "../explanation/moments.ts";
-export { EventRecorder, type RunEvents } from "../run_events.ts";
+export { EventRecorder, type RunEvents } from "../job/run_events.ts";
 export {
   inOrder,
   type SeedRunner,
   type Seeds,
   untilInterrupted,
 } from "../seeds.ts";
-export { senderStack } from "../sender_stack.ts";
+export { senderStack } from "../watchers/sender_stack.ts";
 export { type FailingRun } from "../shrink/failing_run.ts";
 export { UNKNOWN_IS_NOT_SHRUNK } from "../shrink/stop_reason.ts";
 export {

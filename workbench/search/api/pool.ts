@@ -9,13 +9,13 @@ export {
   isRepeatable,
   REPLAY_DIFFERS,
   unknownAtLimit,
-} from "../confirm_failure.ts";
+} from "../failure/confirm_failure.ts";
 export {
   describeSeed,
   explainHashMismatch,
   NOT_DETERMINISTIC,
-} from "../describe.ts";
-export { jobsFlags } from "../jobs_flag.ts";
+} from "../failure/describe.ts";
+export { jobsFlags } from "../pool/jobs_flag.ts";
 export { startCpuStopwatch } from "../pool/cpu_time.ts";
 export { type SeedPoolOptions } from "../pool/options.ts";
 export { SeedPool, UnusableProgram } from "../pool/seed_pool.ts";

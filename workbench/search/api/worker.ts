@@ -3,6 +3,6 @@
  *
  * @module
  */
-export { loadProgramFile } from "../program_file.ts";
-export { SeedWorker } from "../perform_job.ts";
+export { loadProgramFile } from "../program/program_file.ts";
+export { SeedWorker } from "../job/perform_job.ts";
 export { work } from "../seed_worker.ts";

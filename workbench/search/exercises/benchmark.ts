@@ -4,8 +4,8 @@
  * @module
  */
 import { type Figures, type Stage } from "@glomers/exercises";
-import { type EarlyMiss } from "../limit_watcher.ts";
-import { MIN_MESSAGE_LIMIT } from "../message_limit.ts";
+import { type EarlyMiss } from "../watchers/limit_watcher.ts";
+import { MIN_MESSAGE_LIMIT } from "../watchers/message_limit.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type SeedJob } from "../verdict.ts";
 import {

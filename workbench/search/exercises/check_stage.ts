@@ -36,8 +36,8 @@ import {
   type ReducedFailure,
   reduceFailure,
   type ReduceOptions,
-} from "../reduce_failure.ts";
-import { messageLimit } from "../message_limit.ts";
+} from "../failure/reduce_failure.ts";
+import { messageLimit } from "../watchers/message_limit.ts";
 import { describeCloseCall } from "./stage_figures.ts";
 import { type StageResult } from "./stage_result.ts";
 

@@ -6,7 +6,7 @@
  */
 import { type Explanation } from "@glomers/analysis/explanation";
 import { type Figures } from "@glomers/exercises";
-import { type EarlyMiss } from "../limit_watcher.ts";
+import { type EarlyMiss } from "../watchers/limit_watcher.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
 import { type Outcomes } from "./levels.ts";

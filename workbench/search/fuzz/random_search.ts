@@ -6,7 +6,7 @@
  */
 import { mayHaveEffect } from "@glomers/checkers/run";
 import { countOf } from "@glomers/common";
-import { unknownAtLimit } from "../confirm_failure.ts";
+import { unknownAtLimit } from "../failure/confirm_failure.ts";
 import { untilInterrupted } from "../seeds.ts";
 import { type SeedJob } from "../verdict.ts";
 import { fuzz, isFailure } from "./fuzzer.ts";

@@ -5,8 +5,8 @@
  */
 import process from "node:process";
 import { formatFindings } from "@glomers/checkers/findings";
-import { ignoringLimits } from "../confirm_failure.ts";
-import { describeSeed } from "../describe.ts";
+import { ignoringLimits } from "../failure/confirm_failure.ts";
+import { describeSeed } from "../failure/describe.ts";
 import { formatExplanation } from "../explanation/explanation_text.ts";
 import {
   formatReduction,
@@ -14,7 +14,7 @@ import {
   type ReducedFailure,
   reduceFailure,
   replayable,
-} from "../reduce_failure.ts";
+} from "../failure/reduce_failure.ts";
 import { CPU_LIMITS } from "../shrink/default_budget.ts";
 import { type ShrinkLimits } from "../shrink/shrink_flags.ts";
 import { describeStop } from "../shrink/stop_reason.ts";

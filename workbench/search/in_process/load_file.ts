@@ -20,7 +20,11 @@ import {
 } from "@glomers/cluster/test-guard";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { findChangedCopy } from "../pool/library_copy.ts";
-import { fileHost, importerIn, LIBRARY_FOLDER } from "../program_file.ts";
+import {
+  fileHost,
+  importerIn,
+  LIBRARY_FOLDER,
+} from "../program/program_file.ts";
 import { outsideScopes } from "@glomers/cluster/simulation";
 
 /** A module outside of any package, to which Deno applies the test's import map. */

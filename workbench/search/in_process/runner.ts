@@ -13,9 +13,9 @@ import {
 } from "@glomers/cluster/simulation";
 import { installTestGuard, runGuarded } from "@glomers/cluster/test-guard";
 import { type Program } from "@glomers/maelstrom";
-import { createLogConsole } from "../log_console.ts";
-import { messageLimit } from "../message_limit.ts";
-import { SeedWorker } from "../perform_job.ts";
+import { createLogConsole } from "../job/log_console.ts";
+import { messageLimit } from "../watchers/message_limit.ts";
+import { SeedWorker } from "../job/perform_job.ts";
 import { inOrder, type SeedRunner } from "../seeds.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { loadFile, pathOfProgram } from "./load_file.ts";

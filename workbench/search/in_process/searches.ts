@@ -21,8 +21,8 @@ import {
   type Values,
 } from "@glomers/flags";
 import { type Program } from "@glomers/maelstrom";
-import { explainHashMismatch } from "../describe.ts";
-import { explainAsItIs, isFromSearch } from "../explain_as_it_is.ts";
+import { explainHashMismatch } from "../failure/describe.ts";
+import { explainAsItIs, isFromSearch } from "../failure/explain_as_it_is.ts";
 import { searchSpaceFlags, searchSpaceOf } from "../fuzz/fuzz_flags.ts";
 import { formatGap, searchAtRandom } from "../fuzz/random_search.ts";
 import {
@@ -32,7 +32,7 @@ import {
   type SavedOptions,
 } from "../fuzz/saved/saved_files.ts";
 import { describeSharedModules } from "../pool/shared_modules.ts";
-import { isReducible } from "../reduce_failure.ts";
+import { isReducible } from "../failure/reduce_failure.ts";
 import { startStopwatch } from "../shrink/budget.ts";
 import { shrinkFlags } from "../shrink/shrink_flags.ts";
 import { type SeedJob, shortHash } from "../verdict.ts";

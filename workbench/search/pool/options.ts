@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type SeedProgress } from "../seed_progress.ts";
+import { type SeedProgress } from "../watchers/seed_progress.ts";
 import { type SeedJob } from "../verdict.ts";
 
 export interface SeedPoolOptions {

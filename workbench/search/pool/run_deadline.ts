@@ -3,8 +3,11 @@
  *
  * @module
  */
-import { isMessageStorm, type SeedProgress } from "../seed_progress.ts";
-import { messageLimit } from "../message_limit.ts";
+import {
+  isMessageStorm,
+  type SeedProgress,
+} from "../watchers/seed_progress.ts";
+import { messageLimit } from "../watchers/message_limit.ts";
 import { type SeedJob } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 

@@ -15,7 +15,7 @@ import {
 } from "@glomers/cluster/system";
 import { afterCpuTime, meterWorker } from "./cpu_time.ts";
 import { warn } from "@glomers/terminal";
-import { type SeedProgress, trafficNotice } from "../seed_progress.ts";
+import { type SeedProgress, trafficNotice } from "../watchers/seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";

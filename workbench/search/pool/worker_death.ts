@@ -10,7 +10,7 @@ import {
   isMessageStorm,
   type SeedProgress,
   wasMakingProgress,
-} from "../seed_progress.ts";
+} from "../watchers/seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 import { MAX_HEAP } from "./worker_flags.ts";

@@ -6,7 +6,7 @@ import {
   type SeedProgress,
   SeedProgressReporter,
   trafficNotice,
-} from "../seed_progress.ts";
+} from "../watchers/seed_progress.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

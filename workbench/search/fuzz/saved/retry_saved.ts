@@ -4,7 +4,7 @@
  * @module
  */
 import { countOf } from "@glomers/common";
-import { ignoringLimits } from "../../confirm_failure.ts";
+import { ignoringLimits } from "../../failure/confirm_failure.ts";
 import { untilInterrupted } from "../../seeds.ts";
 import { type SearchHost, type SearchSettings } from "../search_settings.ts";
 import { restoreFailure } from "./restore.ts";

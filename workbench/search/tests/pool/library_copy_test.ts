@@ -14,7 +14,7 @@ import {
 } from "@glomers/test-support/system";
 import { findDependencies } from "../../pool/dependencies.ts";
 import { findChangedCopy } from "../../pool/library_copy.ts";
-import { loadProgramFile } from "../../program_file.ts";
+import { loadProgramFile } from "../../program/program_file.ts";
 
 type Files = Record<string, string>;
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { runWith } from "../../exercises/stage_jobs.ts";
 import { RunDeadline } from "../../pool/run_deadline.ts";
-import { type SeedProgress } from "../../seed_progress.ts";
+import { type SeedProgress } from "../../watchers/seed_progress.ts";
 
 function renews(
   reach: Partial<SeedProgress>,

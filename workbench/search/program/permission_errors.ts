@@ -4,7 +4,7 @@
  * @module
  */
 import { refusals } from "@glomers/cluster/web-guard";
-import type { Unusable } from "./verdict.ts";
+import type { Unusable } from "../verdict.ts";
 
 const MAX_PERMISSION_ERRORS = 100;
 

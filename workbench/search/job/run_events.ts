@@ -13,7 +13,7 @@ import {
   type StateStep,
 } from "@glomers/cluster";
 import { type SimulationSettings } from "@glomers/cluster/simulation";
-import { lineIn, senderStack } from "./sender_stack.ts";
+import { lineIn, senderStack } from "../watchers/sender_stack.ts";
 
 /** A message of a run. Its ID is its position in the list of messages. */
 export interface RecordedMessage {

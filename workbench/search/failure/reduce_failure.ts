@@ -9,27 +9,27 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   type ExplainedFailure,
   explainFailure,
-} from "./explanation/explain_failure.ts";
-import { compareWithExt4 } from "./explanation/compare_with_ext4.ts";
-import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
-import { type FuzzJob } from "./fuzz/swarm.ts";
-import { runOne, type Seeds } from "./seeds.ts";
+} from "../explanation/explain_failure.ts";
+import { compareWithExt4 } from "../explanation/compare_with_ext4.ts";
+import { hasFixedSettings, type SearchSpace } from "../fuzz/search_space.ts";
+import { type FuzzJob } from "../fuzz/swarm.ts";
+import { runOne, type Seeds } from "../seeds.ts";
 import {
   ShrinkBudget,
   startStopwatch,
   type Stopwatch,
-} from "./shrink/budget.ts";
-import { hasRandomNetwork } from "./shrink/explicit_steps.ts";
+} from "../shrink/budget.ts";
+import { hasRandomNetwork } from "../shrink/explicit_steps.ts";
 import {
   type FailingRun,
   operationsOf,
   stepsOf,
   withScript,
-} from "./shrink/failing_run.ts";
-import { defaultShrinkRuns } from "./shrink/default_budget.ts";
-import { needsEveryPart, shrink } from "./shrink/shrink.ts";
-import { Shrinker } from "./shrink/shrinker.ts";
-import { type StopReason } from "./shrink/stop_reason.ts";
+} from "../shrink/failing_run.ts";
+import { defaultShrinkRuns } from "../shrink/default_budget.ts";
+import { needsEveryPart, shrink } from "../shrink/shrink.ts";
+import { Shrinker } from "../shrink/shrinker.ts";
+import { type StopReason } from "../shrink/stop_reason.ts";
 import { counted } from "@glomers/common";
 
 /** The share of the budget that is not kept for verifying and explaining the result. */

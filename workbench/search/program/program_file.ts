@@ -25,7 +25,7 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
-import { type ProgramImports } from "./pool/dependencies.ts";
+import { type ProgramImports } from "../pool/dependencies.ts";
 
 export const LIBRARY_FOLDER: string = `${INSTALLATION}lib/`;
 

@@ -4,10 +4,10 @@
  * @module
  */
 import { type Explanation } from "@glomers/analysis/explanation";
-import { explainFailure } from "./explanation/explain_failure.ts";
-import { type Seeds } from "./seeds.ts";
-import { ShrinkBudget } from "./shrink/budget.ts";
-import { anchored, type FailingRun } from "./shrink/failing_run.ts";
+import { explainFailure } from "../explanation/explain_failure.ts";
+import { type Seeds } from "../seeds.ts";
+import { ShrinkBudget } from "../shrink/budget.ts";
+import { anchored, type FailingRun } from "../shrink/failing_run.ts";
 
 /** The largest number of replays. */
 const RUNS = 30;

@@ -13,8 +13,8 @@ import { notesToPrint } from "@glomers/cluster";
 import { indent } from "@glomers/terminal";
 import { commandFor } from "@glomers/cluster/options";
 import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
-import { type SeedRunner } from "./seeds.ts";
-import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
+import { type SeedRunner } from "../seeds.ts";
+import { type SeedJob, shortHash, type Verdict } from "../verdict.ts";
 
 const UNCONTROLLED_INPUTS =
   "The seed does not control the state of modules that all nodes share, such " +

@@ -17,7 +17,7 @@ import {
   type PauseSite,
   type SimulationSettings,
 } from "@glomers/cluster/simulation";
-import { type MessageBreakpoint } from "./verdict.ts";
+import { type MessageBreakpoint } from "../verdict.ts";
 
 /** A function that compiles the run's program with the given breakpoints. */
 type ProgramLoader = (breakpoints: Breakpoints) => Promise<LoadedProgram>;

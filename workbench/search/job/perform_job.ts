@@ -41,16 +41,22 @@ import {
   simulate,
 } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
-import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
-import { CertainFailure } from "./failure_watcher.ts";
-import { LimitMissed } from "./limit_watcher.ts";
-import { type SeedPoolOptions } from "./pool/options.ts";
-import { MessageStorm } from "./storm_detector.ts";
-import { StuckNodeWatcher } from "./stuck_node.ts";
-import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
-import { DenialDetector } from "./permission_errors.ts";
-import { type ProgramImports } from "./pool/dependencies.ts";
-import { loadProgramFile } from "./program_file.ts";
+import {
+  type SeedProgress,
+  SeedProgressReporter,
+} from "../watchers/seed_progress.ts";
+import { CertainFailure } from "../watchers/failure_watcher.ts";
+import { LimitMissed } from "../watchers/limit_watcher.ts";
+import { type SeedPoolOptions } from "../pool/options.ts";
+import { MessageStorm } from "../watchers/storm_detector.ts";
+import { StuckNodeWatcher } from "../watchers/stuck_node.ts";
+import {
+  armBreakpoint,
+  findBreakpoint,
+} from "../program/message_breakpoint.ts";
+import { DenialDetector } from "../program/permission_errors.ts";
+import { type ProgramImports } from "../pool/dependencies.ts";
+import { loadProgramFile } from "../program/program_file.ts";
 import { runJob } from "./run_job.ts";
 import { replay } from "@glomers/store/run";
 import * as guard from "@glomers/cluster/web-guard";
@@ -62,7 +68,7 @@ import {
   stormVerdict,
   type Unusable,
   type Verdict,
-} from "./verdict.ts";
+} from "../verdict.ts";
 import { print } from "@glomers/terminal";
 
 const nextTurn = (): Promise<void> => new Promise(eventLoopTurn);

@@ -6,8 +6,8 @@
  */
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { type SimulatedRun, withoutLogs } from "@glomers/cluster/options";
-import { inOrder, type SeedRunner, type Seeds } from "./seeds.ts";
-import { type Verdict } from "./verdict.ts";
+import { inOrder, type SeedRunner, type Seeds } from "../seeds.ts";
+import { type Verdict } from "../verdict.ts";
 
 const REAL_INPUTS =
   "The simulator controls time, the system's randomness and the order in " +

@@ -9,11 +9,11 @@ import type {
   SimulationSettings,
 } from "@glomers/cluster/simulation";
 import { fingerprint, LiveDocument, trace } from "@glomers/store/document";
-import { FailureWatcher } from "./failure_watcher.ts";
-import { LimitWatcher } from "./limit_watcher.ts";
+import { FailureWatcher } from "../watchers/failure_watcher.ts";
+import { LimitWatcher } from "../watchers/limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
-import { StormDetector } from "./storm_detector.ts";
-import { type PortableJob, type Verdict, verdictOf } from "./verdict.ts";
+import { StormDetector } from "../watchers/storm_detector.ts";
+import { type PortableJob, type Verdict, verdictOf } from "../verdict.ts";
 
 /** A worker's own callbacks, and the program that it has loaded. */
 interface JobHost extends SimulationSettings {
