@@ -5,10 +5,9 @@
  * @module
  */
 import { reported } from "@glomers/checkers/findings";
-import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { messageOf, traceOf } from "@glomers/maelstrom/basics";
-import { journalLine, Random } from "@glomers/cluster";
+import { Random } from "@glomers/cluster";
 import { RunError } from "@glomers/common";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import {
@@ -57,6 +56,7 @@ import {
 import { DenialDetector } from "../program/permission_errors.ts";
 import { type ProgramImports } from "../pool/dependencies.ts";
 import { loadProgramFile } from "../program/program_file.ts";
+import { JournalHash } from "./journal_hash.ts";
 import { runJob } from "./run_job.ts";
 import { replay } from "@glomers/store/run";
 import * as guard from "@glomers/cluster/web-guard";
@@ -107,8 +107,22 @@ interface TestHost {
 }
 
 const REJECTION_TURNS = 3;
-/** The number of characters of the journal that are hashed at once, for speed. */
-const HASHED_CHUNK = 1 << 16;
+
+/** A program that is ready to run, with the tracer that must be released. */
+interface PreparedProgram extends Pick<SimulationSettings, "aroundReceive"> {
+  readonly program: SimulatedProgram;
+  readonly tracer?: Disposable;
+}
+
+/** A job with its program and its observers. */
+interface PreparedRun extends PreparedProgram {
+  readonly job: WorkerJob;
+  readonly loops?: LoopFinder;
+  readonly hash?: JournalHash;
+  readonly document?: LiveDocument;
+}
+
+type Outcome = Awaited<ReturnType<typeof runJob>>;
 
 /** Runs one job at a time, and caches the programs that it compiles. */
 export class SeedWorker {
@@ -205,120 +219,161 @@ export class SeedWorker {
     reporter: SeedProgressReporter,
     python: PythonHost | undefined,
   ): Promise<Verdict | Unusable> {
-    const { run: options, want, storePath, findsBreakpoint, breakpoint } = job;
-    const { denials } = this;
-    denials.reset(options.program);
+    const { run: options, want, storePath, findsBreakpoint } = job;
+    this.denials.reset(options.program);
     this.#rejections = [];
-    // Node.js 20 has no `DisposableStack`.
-    let tracer: Disposable | undefined;
-    using _resources = { [Symbol.dispose]: () => tracer?.[Symbol.dispose]() };
     const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
-    const loadWith = (breakpoints: Breakpoints): Promise<LoadedProgram> =>
-      this.test?.load(breakpoints) ??
-        loadProgramFile(options.program, breakpoints, job.imports);
-    let program: SimulatedProgram;
-    let aroundReceive: SimulationSettings["aroundReceive"];
+    let prepared: PreparedProgram;
     try {
       await loadCustomModules(options);
       if (findsBreakpoint !== undefined) {
         return {
           ...abortedVerdict("it reached the breakpoint"),
-          breakpoint: await findBreakpoint(options, findsBreakpoint, loadWith),
+          breakpoint: await findBreakpoint(
+            options,
+            findsBreakpoint,
+            this.#loaderFor(job),
+          ),
         };
       }
-      if (breakpoint !== undefined) {
-        ({ program, aroundReceive } = await armBreakpoint(
-          breakpoint,
-          loadWith,
-        ));
-      } else if (options.isExecutable) {
-        program = python ??
-          (tracer = await openTracer(options, storePath, job.stepSeconds));
-      } else program = this.test?.program ?? await this.#load(job, loops);
+      prepared = await this.#prepare(job, python, loops);
     } catch (error) {
-      const text = messageOf(error);
-      if (error instanceof UnsupportedError) {
-        return { unusable: text, isUnsupported: true };
-      }
-      denials.scan(text);
-      return denials.found ?? { unusable: text };
+      return this.#answerToLoadError(error);
     }
-    // Every traced run is hashed, so that a replay can confirm its failure.
-    const isHashed = want === "hash" || options.isExecutable === true;
-    const sha = isHashed ? createHash("sha256") : undefined;
-    let unhashed = "";
-    // If the run is stored, `replay` diagnoses its findings with its own
-    // document.
-    const document = want === "hash" && storePath === undefined
-      ? new LiveDocument()
-      : undefined;
-    let outcome: Awaited<ReturnType<typeof runJob>>;
-    try {
-      outcome = await runJob(job, {
-        simulate: (settings) =>
-          storePath === undefined
-            ? simulate(options, program, settings)
-            : replay(
-              options,
-              program,
-              storePath,
-              denials.scan,
-              settings.onMessage,
-              settings,
-              job.variables,
-            ),
-        wantsFigures: document !== undefined,
-        stopsFloods: this.test !== undefined,
-        loops,
-        aroundReceive,
-        onMessage(event) {
-          reporter.onMessage(event);
-          if (sha) unhashed += journalLine(event);
-          if (unhashed.length > HASHED_CHUNK) {
-            sha?.update(unhashed);
-            unhashed = "";
-          }
-          document?.onMessage(event);
-        },
-        onEvent: (time) => reporter.onEvent(time),
-        onEnd: reporter.onEnd,
-        onModuleRun: reporter.onModuleRun,
-        // A loop may be in a package, or consist of promises.
-        onNodeRun: loops && reporter.onModuleRun,
-        log: (_node, text) => denials.scan(text),
-        uncaught: async () => {
-          // The engine reports rejections in a later turn of the event loop.
-          for (let turn = 0; turn < REJECTION_TURNS; turn++) await nextTurn();
-          return this.#rejections;
-        },
-      });
-    } catch (error) {
-      if (loops?.found) {
-        const { message, position } = loops.found;
-        return { ...abortedVerdict(message), loop: { message, position } };
-      }
-      if (error instanceof EventFlood) return abortedVerdict(error.message);
-      if (error instanceof MessageStorm) return stormVerdict(error);
-      if (error instanceof LimitMissed) {
-        return { ...abortedVerdict(error.message), miss: error.miss };
-      }
-      if (error instanceof CertainFailure) {
-        const failsAfter = error.operations;
-        return { ...abortedVerdict(error.message), failsAfter };
-      }
-      if (error instanceof RunError) {
-        denials.scan(error.message);
-        if (denials.found && !options.isExecutable) return denials.found;
-        const isUnsupported = error instanceof UnsupportedError;
-        return {
-          unusable: error.message,
-          isUnsupported,
-          ...error instanceof NodeStuck && { isStuck: true },
-        };
-      }
-      throw error;
+    // Node.js 20 has no `DisposableStack`.
+    using _tracer = prepared.tracer;
+    const run: PreparedRun = {
+      ...prepared,
+      job,
+      loops,
+      // Every traced run is hashed, so that a replay can confirm its failure.
+      hash: want === "hash" || options.isExecutable
+        ? new JournalHash()
+        : undefined,
+      // If the run is stored, `replay` diagnoses its findings with its own
+      // document.
+      document: want === "hash" && storePath === undefined
+        ? new LiveDocument()
+        : undefined,
+    };
+    return await this.#simulate(run, reporter).then(
+      (outcome) => this.#conclude(run, outcome),
+      (error) => this.#answerToRunError(error, run),
+    );
+  }
+
+  #loaderFor(
+    { run, imports }: WorkerJob,
+  ): (breakpoints: Breakpoints) => Promise<LoadedProgram> {
+    return (breakpoints) =>
+      this.test?.load(breakpoints) ??
+        loadProgramFile(run.program, breakpoints, imports);
+  }
+
+  async #prepare(
+    job: WorkerJob,
+    python: PythonHost | undefined,
+    loops: LoopFinder | undefined,
+  ): Promise<PreparedProgram> {
+    const { run, storePath, breakpoint, stepSeconds } = job;
+    if (breakpoint !== undefined) {
+      return await armBreakpoint(breakpoint, this.#loaderFor(job));
     }
-    const { simulation: run, verdict } = outcome;
+    if (!run.isExecutable) {
+      return { program: this.test?.program ?? await this.#load(job, loops) };
+    }
+    if (python !== undefined) return { program: python };
+    const tracer = await openTracer(run, storePath, stepSeconds);
+    return { program: tracer, tracer };
+  }
+
+  #answerToLoadError(error: unknown): Unusable {
+    const text = messageOf(error);
+    if (error instanceof UnsupportedError) {
+      return { unusable: text, isUnsupported: true };
+    }
+    this.denials.scan(text);
+    return this.denials.found ?? { unusable: text };
+  }
+
+  #simulate(
+    { job, program, aroundReceive, loops, hash, document }: PreparedRun,
+    reporter: SeedProgressReporter,
+  ): Promise<Outcome> {
+    const { run: options, storePath } = job;
+    const { denials } = this;
+    return runJob(job, {
+      simulate: (settings) =>
+        storePath === undefined ? simulate(options, program, settings) : replay(
+          options,
+          program,
+          storePath,
+          denials.scan,
+          settings.onMessage,
+          settings,
+          job.variables,
+        ),
+      wantsFigures: document !== undefined,
+      stopsFloods: this.test !== undefined,
+      loops,
+      aroundReceive,
+      onMessage(event) {
+        reporter.onMessage(event);
+        hash?.add(event);
+        document?.onMessage(event);
+      },
+      onEvent: (time) => reporter.onEvent(time),
+      onEnd: reporter.onEnd,
+      onModuleRun: reporter.onModuleRun,
+      // A loop may be in a package, or consist of promises.
+      onNodeRun: loops && reporter.onModuleRun,
+      log: (_node, text) => denials.scan(text),
+      uncaught: async () => {
+        // The engine reports rejections in a later turn of the event loop.
+        for (let turn = 0; turn < REJECTION_TURNS; turn++) await nextTurn();
+        return this.#rejections;
+      },
+    });
+  }
+
+  /** Returns the answer for a run that an error ended. Rethrows any other error. */
+  #answerToRunError(
+    error: unknown,
+    { job: { run: options }, loops }: PreparedRun,
+  ): Verdict | Unusable {
+    const { denials } = this;
+    if (loops?.found) {
+      const { message, position } = loops.found;
+      return { ...abortedVerdict(message), loop: { message, position } };
+    }
+    if (error instanceof EventFlood) return abortedVerdict(error.message);
+    if (error instanceof MessageStorm) return stormVerdict(error);
+    if (error instanceof LimitMissed) {
+      return { ...abortedVerdict(error.message), miss: error.miss };
+    }
+    if (error instanceof CertainFailure) {
+      const failsAfter = error.operations;
+      return { ...abortedVerdict(error.message), failsAfter };
+    }
+    if (error instanceof RunError) {
+      denials.scan(error.message);
+      if (denials.found && !options.isExecutable) return denials.found;
+      const isUnsupported = error instanceof UnsupportedError;
+      return {
+        unusable: error.message,
+        isUnsupported,
+        ...error instanceof NodeStuck && { isStuck: true },
+      };
+    }
+    throw error;
+  }
+
+  /** Adds the diagnosis to a verdict, unless the program could not be judged. */
+  async #conclude(
+    { job: { run: options, storePath }, program, hash, document }: PreparedRun,
+    { simulation: run, verdict }: Outcome,
+  ): Promise<Verdict | Unusable> {
+    const { denials } = this;
     this.test?.onSimulation(run);
     const {
       journal: _journal,
@@ -361,7 +416,7 @@ export class SeedWorker {
       ...hasFailed &&
         { notes: diagnosed.notes, minorNotes: diagnosed.minorNotes },
       result: storePath !== undefined ? result : undefined,
-      hash: sha?.update(unhashed).digest("hex"),
+      hash: hash?.digest(),
       ..."shared" in program && program.shared.length > 0 &&
         { sharedModules: program.shared },
       // The output of a stored or failed run already includes these notes.
