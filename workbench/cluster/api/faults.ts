@@ -22,6 +22,7 @@ export {
 } from "../nemeses/fault_script.ts";
 export { type Victim } from "../nemeses/nemesis.ts";
 export { type ScriptReport } from "../nemeses/run_fault_script.ts";
+export { randomJumpsOf } from "../clock/skewed_clock.ts";
 export { MAX_HOLD } from "../network/network.ts";
 export {
   type Bounds,

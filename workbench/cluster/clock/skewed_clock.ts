@@ -97,6 +97,14 @@ class SkewedClock implements Clock {
     return this.#localTime + (time - this.#since) * this.#rate;
   }
 
+  /** Returns the jumps from the current reading up to a time. */
+  *jumpsUntil(end: number): Generator<{ at: number; by: number }> {
+    while (this.#nextJump <= end) {
+      yield { at: this.#nextJump, by: this.#jump };
+      this.at(this.#nextJump);
+    }
+  }
+
   delay(ms: number, time: number): number {
     this.at(time);
     const delay = ms / this.#rate;
@@ -117,6 +125,23 @@ export interface ClockOptions {
   readonly jumps?: readonly { readonly at: number; readonly by: number }[];
 }
 
+/** The clock draws its jumps when it is read, so they must not depend on that time. */
+const skewedClock = ({ name }: Random, maxJump: number): SkewedClock =>
+  new SkewedClock(new Random(name).fork("clock"), maxJump);
+
+/**
+ * Returns the random jumps of a node's clock up to a time in ms. The first is the
+ * offset with which the clock starts.
+ */
+export function randomJumpsOf(
+  { seed, clockSkewMs }: { seed: string; clockSkewMs: number },
+  node: string,
+  end: number,
+): { at: number; by: number }[] {
+  const clock = skewedClock(new Random(seed).fork(node), clockSkewMs);
+  return [{ at: 0, by: clock.at(0) }, ...clock.jumpsUntil(end)];
+}
+
 /**
  * Creates a faulty clock, or returns undefined if the options specify no
  * faults.
@@ -125,10 +150,6 @@ export function createFaultyClock(
   random: Random,
   { clockSkewMs = 0, jumps = [] }: ClockOptions,
 ): Clock | undefined {
-  const skewed = clockSkewMs > 0
-    // The clock draws its jumps when it is read, so they must not depend on
-    // the time of the draw.
-    ? new SkewedClock(new Random(random.name).fork("clock"), clockSkewMs)
-    : undefined;
+  const skewed = clockSkewMs > 0 ? skewedClock(random, clockSkewMs) : undefined;
   return jumps.length > 0 ? new AdjustedClock(jumps, skewed) : skewed;
 }

@@ -13,7 +13,11 @@ import {
 } from "@glomers/checkers/history";
 import { isObject } from "@glomers/maelstrom/basics";
 import { type Loss } from "@glomers/cluster";
-import { type FaultStep, justBefore } from "@glomers/cluster/faults";
+import {
+  type FaultStep,
+  justBefore,
+  randomJumpsOf,
+} from "@glomers/cluster/faults";
 import {
   defaultsOf,
   describeStandingFaults,
@@ -145,6 +149,31 @@ export function explicitRuns(
       keepOps,
     })),
   ];
+}
+
+/** Returns a run whose clocks do not drift, and jump only by steps of its script. */
+export function withExplicitJumps(run: SimulatedRun): SimulatedRun {
+  const end = 1000 * (run.timeLimitSeconds + EXTENSION);
+  const rounded = (ms: number): number => Number(ms.toFixed(3));
+  const jumps = run.nodeIds.flatMap((node) =>
+    randomJumpsOf(run, node, end)
+      .map(({ at, by }) => ({
+        at: rounded(at),
+        do: "skew" as const,
+        node,
+        by: rounded(by),
+      }))
+      .filter(({ by }) => by !== 0)
+  );
+  const { file = "", steps = [] } = run.faultScript ?? {};
+  return {
+    ...run,
+    clockSkewMs: 0,
+    faultScript: {
+      file,
+      steps: [...steps, ...jumps].toSorted((a, b) => a.at - b.at),
+    },
+  };
 }
 
 function journeysOf({ messages, events }: RunEvents): Journey[] {

@@ -4,7 +4,11 @@
  * @module
  */
 import { type ShrinkBudget } from "./budget.ts";
-import { hasRandomNetwork, randomChoicesOf } from "./explicit_steps.ts";
+import {
+  hasRandomNetwork,
+  randomChoicesOf,
+  withExplicitJumps,
+} from "./explicit_steps.ts";
 import {
   operationsOf,
   showsSameFailure,
@@ -129,6 +133,10 @@ export async function shrink(
     return { unscripted, isRepeatable: false };
   }
   await removeLargeParts(shrinker);
+  // As steps, the jumps that the failure needs appear in its path.
+  if (shrinker.run.clockSkewMs > 0) {
+    await shrinker.adopt([{ run: withExplicitJumps(shrinker.run) }]);
+  }
   const implicit = shrinker.smallest;
   await sequence(script.makeExplicit, removeSmallParts)(shrinker);
   // The budget may end before the many new steps have been removed again.
