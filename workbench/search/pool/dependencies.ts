@@ -7,6 +7,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { DenoGraph } from "@glomers/bundles";
+import { statIfExists } from "@glomers/common/files";
 import { findChangedCopy, type LibraryCopy } from "./library_copy.ts";
 
 /** An import that a project's configuration redirects. */
@@ -53,15 +54,16 @@ export async function findDependencies(
   programs: readonly string[],
   config: string,
 ): Promise<Dependencies> {
-  const infos = await Promise.all(
-    programs.map((program) => infosOf(program, config)),
+  const walks = await Promise.all(
+    programs.map((program) => walkImports(program, config)),
   );
+  const infos = walks.map((walk) => walk.infos);
   const graphs = infos.map((both) =>
     both.flatMap(({ modules = [] }) => modules)
   );
   const library = join(dirname(config), "lib", sep);
   const copies = new Map<string, LibraryCopy>();
-  const aliases: Alias[] = [];
+  const aliases = walks.flatMap((walk) => walk.aliases);
   for (const [index, modules] of graphs.entries()) {
     const copy = findChangedCopy(pathsOf(modules), library);
     if (copy !== undefined) copies.set(programs[index], copy);
@@ -97,14 +99,71 @@ function cachedPackages({ modules = [], npmPackages = {} }: Info): string[] {
   return Object.values(npmPackages).flatMap(({ localPath }) => localPath ?? []);
 }
 
-/** Lists a program's modules under its own configuration and the worker's. */
-function infosOf(program: string, config: string): Promise<Info[]> {
+/**
+ * Lists a program's modules. Where Deno finds no file for an import, the rules of
+ * TypeScript projects apply, and the imports of the file that they find follow.
+ */
+async function walkImports(
+  program: string,
+  config: string,
+): Promise<{ infos: Info[]; aliases: Alias[] }> {
+  const infos: Info[] = [];
+  const aliases: Alias[] = [];
+  const tried = new Set<string>();
+  let root = pathToFileURL(program).href;
+  while (true) {
+    infos.push(...await infosOf(root, program, config));
+    const missing = missingImports(infos).filter((each) =>
+      !tried.has(keyOf(each))
+    );
+    for (const each of missing) tried.add(keyOf(each));
+    if (missing.length === 0) return { infos, aliases };
+    const { resolveSource } = await import("../program/resolve_source.ts");
+    const found = missing.flatMap(({ importer, specifier }) => {
+      const file = resolveSource(specifier, fileURLToPath(importer));
+      return file ? { importer, specifier, url: pathToFileURL(file).href } : [];
+    });
+    if (found.length === 0) return { infos, aliases };
+    aliases.push(...found);
+    const source = found.map(({ url }) => `import ${JSON.stringify(url)};`);
+    root = `data:text/javascript,${encodeURIComponent(source.join(""))}`;
+  }
+}
+
+const keyOf = ({ importer, specifier }: Omit<Alias, "url">): string =>
+  `${importer} ${specifier}`;
+
+/** Returns the imports in files that no configuration resolves to a module. */
+function missingImports(infos: readonly Info[]): Omit<Alias, "url">[] {
+  const imports = infos.flatMap(({ modules = [] }) => modules)
+    .filter(({ specifier }) => specifier.startsWith("file:"))
+    .flatMap(({ specifier: importer, dependencies = [] }) =>
+      dependencies.filter(({ code }) => code !== undefined).map((
+        { specifier, code },
+      ) => ({ importer, specifier, url: code?.specifier }))
+    );
+  const exists = ({ url }: { url?: string }): boolean =>
+    url !== undefined && (!url.startsWith("file:") ||
+      statIfExists(fileURLToPath(url))?.isFile === true);
+  return Map.groupBy(imports, keyOf)
+    .values()
+    .filter((group) =>
+      !group.some(exists) && !PROVIDED.test(group[0].specifier)
+    )
+    .map(([first]) => first).toArray();
+}
+
+/** Lists the modules below a URL, under a program's configuration and the worker's. */
+function infosOf(
+  root: string,
+  program: string,
+  config: string,
+): Promise<Info[]> {
   const project = projectOf(resolve(program));
   const hasOwnConfig = project !== undefined && project !== dirname(config);
-  const { href } = pathToFileURL(program);
   return Promise.all([
-    hasOwnConfig ? denoInfo([href], project) : {},
-    denoInfo([...configFlags(config), href]),
+    hasOwnConfig ? denoInfo([root], project) : {},
+    denoInfo([...configFlags(config), root]),
   ]);
 }
 
