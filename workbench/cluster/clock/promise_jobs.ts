@@ -20,8 +20,15 @@ export const afterPromiseJobs: (callback: () => void) => void =
   deferWithNextTick() ??
     deferWithMessageListeners();
 
+let turn: Defer = deferToEventLoop();
+
 /** Runs a callback after the event loop has handled other pending tasks. */
-export const eventLoopTurn: (callback: () => void) => void = deferToEventLoop();
+export const eventLoopTurn = (callback: () => void): void => turn(callback);
+
+/** Replaces the way to wait for the event loop, where the globals may be fakes. */
+export function setEventLoopTurn(defer: (callback: () => void) => void): void {
+  turn = defer;
+}
 
 type Defer = (callback: () => void) => void;
 

@@ -61,6 +61,8 @@ export type {
 export interface TestClusterOptions extends Partial<NetworkOptions> {
   /** The number of nodes: `n0`, `n1`, ... @default 1 */
   readonly nodes?: number;
+  /** The name that `fuzz` and `simulate` have for {@linkcode nodes}. */
+  readonly nodeCount?: number;
   /**
    * The command-line arguments that are passed to the program.
    *
@@ -179,8 +181,16 @@ export class TestCluster {
     program: Program | LoadedProgram,
     options: TestClusterOptions = {},
   ) {
-    const { nodes = 1, args = [], seed = "test", log, disk, sink, ...network } =
-      options;
+    const {
+      nodeCount = 1,
+      nodes = nodeCount,
+      args = [],
+      seed = "test",
+      log,
+      disk,
+      sink,
+      ...network
+    } = options;
     this.journal = sink ? new Journal(false, sink) : new Journal(true);
     this.#failed.promise.catch(() => {}); // #until reports the error
     this.random = new Random(seed);

@@ -53,10 +53,18 @@ export async function searchAtRandom(
     await host.onFailure(failed, outcome?.notes[0]);
   }
   const isDecided = failures.length > 0 && !options.keepGoing;
+  const outdated = outcomes.filter(({ isOutdated }) =>
+    isOutdated && options.coversOutdatedFiles
+  );
+  const maxRuns = Math.max(
+    options.maxRuns,
+    ...outdated.map(({ runs }) => runs),
+  );
   const results = fuzz(
     spaceOfShard(options),
     runner,
-    (number) => !isDecided && mayStart(options, number, progress.seconds),
+    (number) =>
+      !isDecided && mayStart({ ...options, maxRuns }, number, progress.seconds),
   );
   for await (const result of untilInterrupted(results, signal)) {
     statistics.add(result);

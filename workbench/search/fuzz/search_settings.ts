@@ -15,6 +15,8 @@ export interface SearchSettings extends SavedOptions {
   /** Whether the search continues after a failure. */
   readonly keepGoing: boolean;
   readonly shard?: Shard;
+  /** Whether `maxRuns` grows to the number that an outdated saved failure needs. */
+  readonly coversOutdatedFiles?: boolean;
 }
 
 /** The services of the command or the test that searches. */

@@ -1,11 +1,12 @@
 /**
- * The functions `fuzz` and `simulate`. They load the search on their first call,
- * so that a test that needs only a `TestCluster` starts quickly.
+ * The functions `fuzz` and `simulate`. They load the search only when they are
+ * called, so that a test that needs only a `TestCluster` starts quickly.
  *
  * @module
  */
 import type { History } from "@glomers/checkers/history";
 import type { Program } from "@glomers/maelstrom";
+import { dispatch } from "./dispatch.ts";
 import type {
   FuzzOptions,
   SimulateOptions,
@@ -16,8 +17,8 @@ import type { FuzzResult, RunResult } from "./results.ts";
 /**
  * Searches for a failing run, as the `fuzz` command does.
  *
- * @param program a file, or a function, whose nodes then share the top-level
- * variables of its module
+ * @param program a file, which is searched in a thread of its own, or a function,
+ * whose nodes share the test's modules and their top-level variables
  * @throws {SimulationError} unless the verdict is valid
  *
  * @example
@@ -33,16 +34,15 @@ export async function fuzz<W extends WorkloadChoice>(
   program: Program | URL,
   options: FuzzOptions<W>,
 ): Promise<FuzzResult> {
-  const { fuzzProgram } = await import("./searches.ts");
-  return await fuzzProgram(program, options);
+  return await dispatch("fuzz", program, options) as FuzzResult;
 }
 
 /**
  * Performs one run with the given settings, as the `simulate` command does. With
  * the option `seeds`, it performs that many runs and returns a list.
  *
- * @param program a file, or a function, whose nodes then share the top-level
- * variables of its module
+ * @param program a file, which is searched in a thread of its own, or a function,
+ * whose nodes share the test's modules and their top-level variables
  * @throws {SimulationError} unless every run is valid
  *
  * @example
@@ -63,8 +63,7 @@ export async function simulate<
   program: Program | URL,
   options: SimulateOptions<W> & { readonly seeds?: Seeds },
 ): Promise<SimulateResult<Seeds>> {
-  const { simulateProgram } = await import("./searches.ts");
-  return await simulateProgram(program, options) as SimulateResult<Seeds>;
+  return await dispatch("simulate", program, options) as SimulateResult<Seeds>;
 }
 
 /** One run with its history, or a list of runs. */

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { resolve as resolveAsNode } from "import-meta-resolve";
@@ -13,6 +14,7 @@ import {
   type LoadedProgram,
   loadProgram,
   type ModuleHost,
+  type Namespace,
 } from "@glomers/cluster/loader";
 import {
   installTestGuard,
@@ -25,6 +27,7 @@ import {
   importerIn,
   LIBRARY_FOLDER,
 } from "../program/program_file.ts";
+import { resolveSource } from "../program/resolve_source.ts";
 import { outsideScopes } from "@glomers/cluster/simulation";
 
 /** A module outside of any package, to which Deno applies the test's import map. */
@@ -34,43 +37,59 @@ const RESOLVER =
 /** Matches the files of the packages in Deno's cache. */
 const CACHED_PACKAGE = /\/npm\/[^/]+\/(?:@[^/]+\/)?[^/]+\/\d/;
 
-/** @throws {TypeError} if the program is not the URL of a file */
-export function pathOfProgram(program: unknown): string {
-  if (program instanceof URL) return fileURLToPath(program);
-  throw new TypeError(
-    `A program's file must be a URL, such as new URL("./node.ts", import.meta.url), got ${typeof program}`,
-  );
-}
-
-/** Returns a function that resolves a name as the test's runtime would. */
-async function resolverFor(
+/**
+ * Returns a function that resolves a name as the test's runtime would. That
+ * function throws if the runtime does not know the name.
+ */
+async function runtimeResolverFor(
   main: string,
 ): Promise<(name: string, importer: string) => string> {
   const inDeno = globalThis.Deno &&
     (await importerIn(main)(RESOLVER)).default as (name: string) => string;
   return (name, importer) => {
-    if (isBuiltin(name) || LIBRARY_NAMES.includes(name)) return name;
     const { href } = pathToFileURL(importer);
-    if (/^[./]/.test(name)) return new URL(name, href).href;
+    if (/^[./]/.test(name)) {
+      const url = new URL(name, href).href;
+      if (statSync(fileURLToPath(url)).isFile()) return url;
+      throw new Error("it is a folder without an index file");
+    }
     if (!inDeno) return resolveAsNode(name, href);
     try {
       const url = inDeno(name);
       return CACHED_PACKAGE.test(url) ? name : url;
-    } catch {
-      // The importer's package.json may still define the name. Otherwise, the
-      // import reports the error.
-      return name.startsWith("#") ? resolveAsNode(name, href) : name;
+    } catch (error) {
+      // The importer's package.json may still define the name.
+      if (name.startsWith("#")) return resolveAsNode(name, href);
+      throw error;
     }
   };
 }
+
+/** Imports a module that all nodes share, in the context that it should see. */
+type AroundImport = (action: () => Promise<Namespace>) => Promise<Namespace>;
 
 /** @throws {Error} if the program cannot be read or compiled */
 export async function loadFile(
   path: string,
   breakpoints?: Breakpoints,
+  aroundImport: AroundImport = outsideScopes,
 ): Promise<LoadedProgram> {
   installTestGuard();
-  const base = fileHost(await resolverFor(path));
+  const resolveAsRuntime = await runtimeResolverFor(path);
+  /** The reasons why names were not found, which their imports report. */
+  const failures = new Map<string, unknown>();
+  const base = fileHost((name, importer) => {
+    if (isBuiltin(name) || LIBRARY_NAMES.includes(name)) return name;
+    try {
+      return resolveAsRuntime(name, importer);
+    } catch (error) {
+      const file = resolveSource(name, importer);
+      if (file !== undefined) return pathToFileURL(file).href;
+      // Deno may still find the name among the dependencies of the importer.
+      if (!globalThis.Deno) failures.set(`${importer} ${name}`, error);
+      return name;
+    }
+  });
   const files: string[] = [];
   const host: ModuleHost = {
     ...base,
@@ -80,7 +99,9 @@ export async function loadFile(
       return base.read(file);
     },
     async importShared(request, importer) {
-      const real = await outsideScopes(() =>
+      const failure = failures.get(`${importer} ${request.specifier}`);
+      if (failure !== undefined) throw failure;
+      const real = await aroundImport(() =>
         base.importShared(request, importer)
       );
       const virtual = virtualExportsOf(request.specifier);

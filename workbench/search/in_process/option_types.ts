@@ -48,6 +48,15 @@ type CommonOptions<W> = ShrinkLimits & WorkloadOptions<W> & {
   readonly args?: readonly string[];
   /** Whether an error has every finding and a longer path. */
   readonly verbose?: boolean;
+  /** Ends the search, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /**
+   * The time for which a run may stand still before its node counts as stuck, in
+   * seconds. It requires the URL of the program.
+   *
+   * @default 20
+   */
+  readonly seedTimeout?: number;
 };
 
 // The tables are not public, and docs/flags.md documents their flags.

@@ -5,7 +5,6 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { formatFaultScript, parseFaultScript } from "@glomers/cluster/faults";
 import {
   isModulePath,
@@ -28,6 +27,7 @@ import {
 } from "@glomers/flags";
 import { acceptedNames, Arguments, type Command } from "@glomers/flags/command";
 import { type SimulateOptions } from "./option_types.ts";
+import { isUrl, pathOf } from "./test_process.ts";
 
 /** Options as an untyped caller may pass them. */
 export type Options = Readonly<Record<string, unknown>>;
@@ -45,11 +45,11 @@ export const withOptionNames = (text: string): string =>
   text.replaceAll(/(?<=^|[ (])--([a-z][a-z-]*)/g, (_, name) => camel(name));
 
 const textOf = (value: unknown): string =>
-  value instanceof URL ? fileURLToPath(value) : `${value}`;
+  isUrl(value) ? pathOf(value) : `${value}`;
 
 /** Loads or registers a workload, and returns the value of its flag. */
-async function nameOfWorkload(choice: unknown): Promise<string> {
-  if (typeof choice === "string" || choice instanceof URL) {
+export async function nameOfWorkload(choice: unknown): Promise<string> {
+  if (typeof choice === "string" || isUrl(choice)) {
     const name = workload.workload.read(textOf(choice), "workload");
     await loadWorkload(name);
     return name;

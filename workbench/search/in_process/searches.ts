@@ -5,12 +5,19 @@
  */
 import { type History } from "@glomers/checkers/history";
 import {
+  type Exercised,
+  formatCaveats,
+  type UncaughtCount,
+  withUncaught,
+} from "@glomers/checkers/run";
+import {
   idleOptionNotes,
   type SimulatedRun,
   simulatedRun,
   withoutLogs,
 } from "@glomers/cluster/options";
 import { loadCustomModules } from "@glomers/cluster/run";
+import { installTestGuard } from "@glomers/cluster/test-guard";
 import { RunError } from "@glomers/common";
 import {
   type Flag,
@@ -20,7 +27,6 @@ import {
   UsageError,
   type Values,
 } from "@glomers/flags";
-import { type Program } from "@glomers/maelstrom";
 import { explainHashMismatch } from "../failure/describe.ts";
 import { explainAsItIs, isFromSearch } from "../failure/explain_as_it_is.ts";
 import { searchSpaceFlags, searchSpaceOf } from "../fuzz/fuzz_flags.ts";
@@ -31,6 +37,7 @@ import {
   readSavedFiles,
   type SavedOptions,
 } from "../fuzz/saved/saved_files.ts";
+import { whileImporting } from "../job/perform_job.ts";
 import { describeSharedModules } from "../pool/shared_modules.ts";
 import { isReducible } from "../failure/reduce_failure.ts";
 import { startStopwatch } from "../shrink/budget.ts";
@@ -38,6 +45,7 @@ import { shrinkFlags } from "../shrink/shrink_flags.ts";
 import { type SeedJob, shortHash } from "../verdict.ts";
 import { errorFor, reduce } from "./failure.ts";
 import {
+  nameOfWorkload,
   type Options,
   parseOptions,
   runFlags,
@@ -45,10 +53,19 @@ import {
   withOptionNames,
 } from "./options.ts";
 import { type FuzzResult, type RunResult, SimulationError } from "./results.ts";
-import { TestRunner } from "./runner.ts";
+import {
+  pathOfSource,
+  type ProgramSource,
+  type RunnerHost,
+  TestRunner,
+} from "./runner.ts";
+import { type SearchName } from "./thread_messages.ts";
 import { savedFlags } from "../fuzz/saved/saved_flags.ts";
 
 const DEFAULT_RUNS = 100;
+
+/** The test's signal makes the runner throw, so no partial result is needed. */
+const NEVER_ABORTED = new AbortController().signal;
 
 const optionalNumber = (
   kind: Parameters<typeof number>[0],
@@ -70,28 +87,79 @@ const simulateFlags = {
   ...failureFlags,
 };
 
-/** A test has no way to interrupt a search. */
-const { signal } = new AbortController();
+/** The time after which the replay of a stuck run names its loop, in ms. */
+const LOOP_LIMIT = 250;
 
-/** Gives a search its runner, and words its usage errors for a test. */
-const forTests =
-  <T>(search: (runner: TestRunner, options: Options) => Promise<T>) =>
-  async (program: Program | URL, options: object): Promise<T> => {
-    try {
-      return await search(await TestRunner.open(program), { ...options });
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      throw new TypeError(withOptionNames(error.message));
-    }
+/** A program, and the function that prepares it for some runs. */
+interface Subject {
+  readonly path: string;
+  open(run: SimulatedRun): Promise<TestRunner>;
+}
+
+/**
+ * Performs a search, and words its usage errors for a test.
+ *
+ * @returns the result of `fuzz` or `simulate`, or the description of the loop in
+ * the host's `stuckJob`, if one is found
+ */
+export async function search(
+  name: SearchName,
+  source: ProgramSource,
+  options: Options,
+  host: RunnerHost,
+): Promise<unknown> {
+  installTestGuard();
+  const subject: Subject = {
+    path: pathOfSource(source),
+    async open(run) {
+      await loadCustomModules(run);
+      return await TestRunner.open(source, run, host);
+    },
   };
+  try {
+    if (host.ownThread !== undefined) {
+      // A workload's file may import the node's, and so its packages.
+      await whileImporting(undefined, () => nameOfWorkload(options.workload));
+      const { stuckJob } = host.ownThread;
+      if (stuckJob !== undefined) return await findLoop(subject, stuckJob);
+    }
+    return await (name === "fuzz" ? fuzz : simulate)(subject, options);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new TypeError(withOptionNames(error.message));
+  }
+}
 
-export const fuzzProgram = forTests(fuzz);
-export const simulateProgram = forTests(simulate);
+async function findLoop(
+  subject: Subject,
+  job: SeedJob,
+): Promise<string | undefined> {
+  const run = withoutLogs(job.run);
+  const runner = await subject.open(run);
+  return (await runner.run({ ...job, run, loopLimit: LOOP_LIMIT })).loop
+    ?.message;
+}
 
-const sharingNotes = ({ program }: TestRunner): string[] =>
-  "shared" in program && program.shared.length > 0
+/** Returns the notes about what the nodes share with each other and the test. */
+const sharingNotes = ({ program, host }: TestRunner): string[] => [
+  ..."shared" in program && program.shared.length > 0
     ? [describeSharedModules(program.shared)]
-    : [];
+    : [],
+  ...host.staysBecause === undefined ? [] : [
+    `The search ran in the test's process, because ${host.staysBecause}. The ` +
+    "nodes therefore shared the test's modules and mocks, which can change " +
+    "the verdict.",
+  ],
+];
+
+/** Returns the caveats that a command adds to its last line. */
+function caveatNotes(exercised: Exercised & UncaughtCount): string[] {
+  const caveats = formatCaveats(exercised);
+  return [
+    caveats && `No failure was found${caveats}.`,
+    withUncaught("", exercised),
+  ].filter(Boolean);
+}
 
 /** Returns a note if the test may not look for saved failures, and asked for none. */
 function unreadFolderNotes(options: SavedOptions): string[] {
@@ -105,11 +173,11 @@ function unreadFolderNotes(options: SavedOptions): string[] {
   ];
 }
 
-async function fuzz(runner: TestRunner, options: Options): Promise<FuzzResult> {
+async function fuzz(subject: Subject, options: Options): Promise<FuzzResult> {
   const flags = { ...searchSpaceFlags, ...fuzzFlags };
-  const given = await parseOptions("fuzz", flags, runner.path, options);
+  const given = await parseOptions("fuzz", flags, subject.path, options);
   const space = searchSpaceOf(given, simulatedRun);
-  await loadCustomModules(space.base);
+  const runner = await subject.open(space.base);
   const { runs, duration, verbose, ...values } = given.values(fuzzFlags);
   const settings = {
     ...values,
@@ -117,13 +185,14 @@ async function fuzz(runner: TestRunner, options: Options): Promise<FuzzResult> {
     duration: duration ?? Infinity,
     maxRuns: runs ?? (duration === undefined ? DEFAULT_RUNS : Infinity),
     keepGoing: false,
+    coversOutdatedFiles: true,
   };
   const unread = unreadFolderNotes(settings);
   const files = unread.length > 0 ? [] : readSavedFiles(settings);
   const stopwatch = startStopwatch();
   const { totals, gap, ...coverage } = await searchAtRandom(settings, files, {
     pool: runner,
-    signal,
+    signal: NEVER_ABORTED,
     progress: {
       get seconds() {
         return stopwatch();
@@ -158,7 +227,13 @@ async function fuzz(runner: TestRunner, options: Options): Promise<FuzzResult> {
   const idle = idleOptionNotes(space.base, {
     latency: !space.fixed.includes("latencyMs"),
   });
-  const notes = [...idle, ...unread, ...coverage.notes, ...sharingNotes(runner)]
+  const notes = [
+    ...idle,
+    ...unread,
+    ...coverage.notes,
+    ...caveatNotes({ ...totals, ...coverage }),
+    ...sharingNotes(runner),
+  ]
     .map(withOptionNames);
   if (gap === undefined) return { ...totals, ...coverage, notes };
   const { reason, example } = gap;
@@ -177,13 +252,13 @@ async function fuzz(runner: TestRunner, options: Options): Promise<FuzzResult> {
 }
 
 async function simulate(
-  runner: TestRunner,
+  subject: Subject,
   { faultScript, ...options }: Options,
 ): Promise<RunResult[] | RunResult & { history: History }> {
   const flags = { ...runFlags, ...simulateFlags };
-  const given = await parseOptions("simulate", flags, runner.path, options);
+  const given = await parseOptions("simulate", flags, subject.path, options);
   const run = withFaultScript(simulatedRun(given), faultScript);
-  await loadCustomModules(run);
+  const runner = await subject.open(run);
   const { seeds, breakAt, ...limits } = given.values(simulateFlags);
   if (
     breakAt !== undefined &&
@@ -237,7 +312,7 @@ async function simulateOne(
       ? {
         ...found,
         runs: 0,
-        explanation: await explainAsItIs(found, runner, signal),
+        explanation: await explainAsItIs(found, runner, NEVER_ABORTED),
       }
       : await reduce(found, runner, limits);
     throw await errorFor(found, smallest, runner, {
@@ -256,7 +331,9 @@ async function simulateOne(
     uncaughtExceptions: verdict.uncaughtExceptions,
     asMaelstrom: verdict.asMaelstrom,
     notes: [
-      ...idleOptionNotes(run).map(withOptionNames),
+      ...[...idleOptionNotes(run), ...caveatNotes(verdict)].map(
+        withOptionNames,
+      ),
       ...notes,
       ...sharingNotes(runner),
     ],

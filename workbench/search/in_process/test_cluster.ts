@@ -4,16 +4,49 @@
  * @module
  */
 import type { LoadedProgram } from "@glomers/cluster/loader";
+import { didYouMean } from "@glomers/flags";
 import type { Program } from "@glomers/maelstrom";
 import { installTestGlobals } from "@glomers/cluster/test-globals";
 import {
   TestCluster as PortableCluster,
   type TestClusterOptions,
 } from "@glomers/cluster/testing";
+import { isUrl, pathOfProgram } from "./test_process.ts";
+
+// A package that the test imports later may keep a reference to a global.
+installTestGlobals();
+
+const OPTIONS: Readonly<Record<keyof TestClusterOptions, true>> = {
+  args: true,
+  delivery: true,
+  disk: true,
+  downQueue: true,
+  latency: true,
+  latencyDist: true,
+  log: true,
+  nodeCount: true,
+  nodes: true,
+  orderedLinks: true,
+  pDuplicate: true,
+  pLoss: true,
+  receiveIntervalMs: true,
+  seed: true,
+  sink: true,
+};
+
+/** Only warns, because a subclass may pass options of its own. */
+function warnOfUnknownOptions(options: object): void {
+  for (const name of Object.keys(options)) {
+    if (name in OPTIONS) continue;
+    const hint = didYouMean(name, Object.keys(OPTIONS));
+    console.warn(`TestCluster ignores the unknown option ${name}${hint}`);
+  }
+}
 
 /**
  * A cluster under virtual time that a test controls. Inside its nodes, the
- * standard timers, clocks and random functions are virtual too.
+ * standard timers, clocks and random functions are virtual too. The nodes share
+ * the test's packages, mocks, files and environment.
  *
  * @example
  * ```ts
@@ -35,12 +68,13 @@ export class TestCluster extends PortableCluster {
   /** @internal Creates a cluster from a compiled file. */
   constructor(program: LoadedProgram, options?: TestClusterOptions);
   constructor(program: Program | LoadedProgram, options?: TestClusterOptions) {
-    if (program instanceof URL || typeof program === "string") {
+    if (isUrl(program) || typeof program === "string") {
       throw new TypeError(
         "To run a file, use `await TestCluster.load(url, options)`",
       );
     }
-    installTestGlobals();
+    warnOfUnknownOptions({ ...options });
+    installTestGlobals({ keepsDateStub: typeof program === "function" });
     super(program, options);
   }
 
@@ -61,7 +95,7 @@ export class TestCluster extends PortableCluster {
     file: URL,
     options?: TestClusterOptions,
   ): Promise<TestCluster> {
-    const { loadFile, pathOfProgram } = await import("./load_file.ts");
+    const { loadFile } = await import("./load_file.ts");
     return new this(await loadFile(pathOfProgram(file)), options);
   }
 }

@@ -39,7 +39,7 @@ import {
   PythonHost,
   simulate,
 } from "@glomers/cluster/run";
-import { isModulePath } from "@glomers/cluster/options";
+import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import {
   type SeedProgress,
   SeedProgressReporter,
@@ -86,6 +86,19 @@ const importScope = (): NodeScope =>
     },
     log: (text) => print("stderr", text),
   }, new Random("import"));
+
+/** Imports a shared module as a job would, but outside of one. */
+export async function whileImporting<T>(
+  run: SimulatedRun | undefined,
+  action: () => Promise<T>,
+): Promise<T> {
+  invokeWith(run);
+  try {
+    return await importScope().run(action);
+  } finally {
+    NodeScope.leave();
+  }
+}
 
 /** A job as the pool sends it, with the redirected imports of its program. */
 export interface WorkerJob
@@ -279,9 +292,12 @@ export class SeedWorker {
     if (breakpoint !== undefined) {
       return await armBreakpoint(breakpoint, this.#loaderFor(job));
     }
-    if (!run.isExecutable) {
-      return { program: this.test?.program ?? await this.#load(job, loops) };
+    if (this.test !== undefined) {
+      return {
+        program: loops ? await this.test.load(loops) : this.test.program,
+      };
     }
+    if (!run.isExecutable) return { program: await this.#load(job, loops) };
     if (python !== undefined) return { program: python };
     const tracer = await openTracer(run, storePath, stepSeconds);
     return { program: tracer, tracer };

@@ -7,13 +7,14 @@ import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { runInThisContext } from "node:vm";
+import { outsideScopes } from "@glomers/cluster/simulation";
 
 type Wrapper = (...parameters: unknown[]) => void;
 
 const wrappers = new Map<string, Wrapper>();
 
 function compile(filename: string): Wrapper {
-  const text = readFileSync(filename, "utf8");
+  const text = outsideScopes(() => readFileSync(filename, "utf8"));
   const code = filename.endsWith(".json")
     ? `module.exports=JSON.parse(${JSON.stringify(text)})`
     : text.replace(/^#!/, "//");

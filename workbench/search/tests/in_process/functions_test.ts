@@ -176,3 +176,34 @@ Deno.test("functions: a node may import a module at run time", async () => {
 Deno.test("functions: the test after that import has the real clock", () => {
   assert.ok(Date.now() >= LOADED_AT);
 });
+
+Deno.test("functions: the notes name a fault that never happened", async () => {
+  const options = { ...ECHO, nodeCount: 1, nemesis: ["partition"] };
+  for (
+    const { notes } of [
+      await fuzz(echo, { ...options, runs: 3 }),
+      await simulate(echo, options),
+    ]
+  ) {
+    assert.match(notes.join(), /no partition fault happened/);
+  }
+});
+
+Deno.test("path: a failure that needs a clock to jump shows that jump", async () => {
+  function set(node: Node): void {
+    const value: unknown[] = [];
+    let latest = 0;
+    node.serve("g-set", {
+      add({ element }) {
+        if (node.now() >= latest) value.push(element);
+        latest = node.now();
+        return { type: "add_ok" };
+      },
+      read: () => ({ type: "read_ok", value }),
+    });
+  }
+  const { message } = await errorOf(
+    fuzz(set, { workload: "g-set", nodeCount: 1, clockSkew: 1000 }),
+  );
+  assert.match(message, /The clock of n0 jumped by -\d/);
+});

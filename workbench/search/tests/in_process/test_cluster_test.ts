@@ -1,5 +1,6 @@
 /** Tests the globals inside and outside the nodes of a `TestCluster`. */
 import assert from "node:assert/strict";
+import process from "node:process";
 import { promisify } from "node:util";
 import { type Program } from "@glomers/maelstrom";
 import { TestCluster } from "../../api/testing.ts";
@@ -93,4 +94,44 @@ Deno.test("TestCluster: a timer that never lets time pass fails the test", async
     new TestCluster(spin).pass(1),
     /without any time passing/,
   );
+});
+
+Deno.test("TestCluster: a stub of Date.now applies to the nodes, but a fake Date does not", () => {
+  const dateInNode = (): number => {
+    let date = NaN;
+    new TestCluster(() => void (date = Date.now()));
+    return date;
+  };
+  const [real, { now }] = [Date, Date];
+  try {
+    Date.now = () => 7;
+    assert.equal(dateInNode(), 7);
+    globalThis.Date = class extends Date {} as DateConstructor;
+    assert.equal(new Date(dateInNode()).getUTCFullYear(), 2024);
+  } finally {
+    globalThis.Date = real;
+    Date.now = now;
+  }
+});
+
+Deno.test("TestCluster: an exception in a microtask or a tick belongs to its node", async () => {
+  for (const defer of [queueMicrotask, process.nextTick]) {
+    const cluster = new TestCluster((node) =>
+      node.onInit(() => defer(() => assert.fail("planted")))
+    );
+    await assert.rejects(cluster.ready(), /n0 logged: uncaught.*planted/);
+  }
+});
+
+Deno.test("TestCluster: nodeCount is accepted, and an unknown option is named", () => {
+  const warnings: string[] = [];
+  const { warn } = console;
+  console.warn = (text) => warnings.push(text);
+  try {
+    const options = { nodeCount: 3, pLos: 1 };
+    assert.equal(new TestCluster(() => {}, options).ids.length, 3);
+  } finally {
+    console.warn = warn;
+  }
+  assert.match(warnings.join("\n"), /^.* pLos\b.*pLoss.*$/);
 });

@@ -15,11 +15,12 @@
  * @module
  */
 import { type Runtime } from "@glomers/maelstrom";
+import { traceOf } from "@glomers/maelstrom/basics";
 import { START_DATE } from "../../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
 import { GlobalVariables } from "./global_variables.ts";
 import { createNodeConsole } from "./node_console.ts";
-import { type NodeProcess } from "./node_process.ts";
+import { ExitSignal, type NodeProcess } from "./node_process.ts";
 import { Timers } from "./timers.ts";
 
 /** The names of the global object. */
@@ -123,6 +124,16 @@ export class NodeScope {
   run<T>(action: () => T): T {
     this.enter();
     return storage ? storage.run(this, action) : action();
+  }
+
+  /** Calls a callback, and logs its exception as the library's `run` would. */
+  catching(callback: () => void): void {
+    try {
+      callback();
+    } catch (error) {
+      if (error instanceof ExitSignal) return;
+      this.runtime.log(`uncaught: ${traceOf(error)}`);
+    }
   }
 
   /** Makes the globals act on the real machine. */

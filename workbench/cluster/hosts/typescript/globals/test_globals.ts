@@ -5,8 +5,16 @@
  * @module
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { confineScopes, type NodeScope } from "./node_scope.ts";
-import { installTimeAndRandomness } from "./virtual_globals.ts";
+import process from "node:process";
+import { scheduler } from "node:timers/promises";
+import { setEventLoopTurn } from "../../../clock/promise_jobs.ts";
+import {
+  confineScopes,
+  currentScope,
+  type NodeScope,
+  outsideScopes,
+} from "./node_scope.ts";
+import { installTimeAndRandomness, virtualize } from "./virtual_globals.ts";
 
 /**
  * Creates a storage that is empty at the start of each test. After an `import()`,
@@ -42,8 +50,36 @@ globalThis.addEventListener?.("unhandledrejection", (event) => {
   event.stopImmediatePropagation();
 }, { capture: true });
 
-/** Prepares the globals. Call this function before each simulation. */
-export function installTestGlobals(): void {
+// Fake timers may have replaced `setImmediate` already, but never this function.
+const yieldToEventLoop = scheduler.yield.bind(scheduler);
+setEventLoopTurn((callback) =>
+  void outsideScopes(yieldToEventLoop).then(() => callback())
+);
+
+/** Keeps an exception in a node's microtask from reaching the test runner. */
+function installMicrotasks(): void {
+  const { queueMicrotask: enqueue } = globalThis;
+  virtualize(
+    globalThis,
+    "queueMicrotask",
+    (scope, callback: () => void) => enqueue(() => scope.catching(callback)),
+    () => currentScope()?.process && currentScope(),
+  );
+  virtualize(
+    process,
+    "nextTick",
+    (_, callback: (...args: unknown[]) => void, ...args: unknown[]) =>
+      queueMicrotask(() => callback(...args)),
+  );
+}
+
+/**
+ * Prepares the globals. Call this function before each simulation.
+ *
+ * @param keepsDateStub whether a test's stub of `Date.now` applies to the nodes
+ */
+export function installTestGlobals({ keepsDateStub = false } = {}): void {
   confineScopes(scopes);
-  installTimeAndRandomness();
+  installTimeAndRandomness(keepsDateStub);
+  installMicrotasks();
 }

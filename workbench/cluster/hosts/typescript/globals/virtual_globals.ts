@@ -34,11 +34,13 @@ export function installVirtualGlobals(): void {
 /**
  * Replaces the timers, clocks and random functions. A further call replaces
  * those that have changed, as they do under a test runner's fake timers.
+ *
+ * @param keepsDateStub whether a stub of `Date.now` alone stays in effect
  */
-export function installTimeAndRandomness(): void {
+export function installTimeAndRandomness(keepsDateStub = false): void {
   installTimers();
   virtualize(performance, "now", (scope) => scope.uptime());
-  installDate();
+  if (!keepsDateStub || !installed.has(Date)) installDate();
   installTemporal();
   installRandomness();
 }

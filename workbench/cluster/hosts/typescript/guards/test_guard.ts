@@ -24,6 +24,7 @@ import {
   virtualize,
 } from "../globals/virtual_globals.ts";
 import { compileWebAssemblyAtOnce } from "../globals/web_assembly.ts";
+import { guardFiles } from "./file_guard.ts";
 import {
   guardFunctions,
   guardWeb,
@@ -55,6 +56,7 @@ export function installTestGuard(): void {
   installVirtualGlobals();
   compileWebAssemblyAtOnce();
   guardWeb();
+  guardFiles();
   guardFunctions(subtleCrypto(SYNCHRONOUS_CRYPTO));
   builtIns = virtualBuiltIns();
   connectProcess();

@@ -205,6 +205,25 @@ export function guardedFunction<F extends object>(
 }
 
 /**
+ * Wraps a function so that some of its calls throw while the guard is active.
+ *
+ * @param describe returns the name of a call to refuse, or else undefined
+ */
+export function guardedCalls(
+  real: object,
+  describe: (args: unknown[]) => string | undefined,
+  instead: Alternative,
+): object {
+  return new Proxy(real, {
+    apply(target, self, args) {
+      const name = describe(args);
+      if (name !== undefined) refuse(name, instead);
+      return Reflect.apply(target as never, self, args);
+    },
+  });
+}
+
+/**
  * Installs guards on functions and classes. They take effect after {@linkcode
  * start}.
  */
