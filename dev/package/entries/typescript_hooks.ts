@@ -7,7 +7,7 @@
  */
 import { readFileSync } from "node:fs";
 import { type RegisterHooksOptions } from "node:module";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { parse } from "acorn";
 import {
   importTypeScript,
@@ -15,6 +15,7 @@ import {
   transpile,
   transpileQuickly,
 } from "@glomers/cluster/transpilers";
+import { resolveSource } from "@glomers/search/resolve-source";
 import { libraryUrls } from "../library_urls.ts";
 
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
@@ -35,14 +36,23 @@ const library = new URL("./maelstrom.js", import.meta.url).href;
 const source = new URL("../../lib/maelstrom.ts", import.meta.url).href;
 const own = { url: library, shortCircuit: true } as const;
 
-export async function resolve<C, R extends { readonly url: string }>(
+export async function resolve<
+  C extends { readonly parentURL?: string },
+  R extends { readonly url: string },
+>(
   specifier: string,
   context: C,
   next: Next<C, R>,
 ): Promise<R | { readonly url: string; readonly shortCircuit: true }> {
   const url = libraryUrls.get(specifier);
   if (url !== undefined) return { url, shortCircuit: true };
-  const found = await next(specifier, context);
+  const found = await next(specifier, context).catch((error) => {
+    const { parentURL } = context;
+    if (!parentURL?.startsWith("file:")) throw error;
+    const file = resolveSource(specifier, fileURLToPath(parentURL));
+    if (file === undefined) throw error;
+    return next(pathToFileURL(file).href, context);
+  });
   return found.url === source ? own : found;
 }
 

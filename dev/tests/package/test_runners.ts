@@ -29,6 +29,14 @@ export default function set(node: Node): void {
   });
 }`;
 
+/** Replicas that send nothing. Explaining their failure repeats the import. */
+const APART = `import { basename } from "node:path";
+import { edit, read } from "./messages.js";
+export default function apart(node) {
+  node.on(edit, () => ({ type: "edit_ok" }));
+  node.on(read, () => ({ type: "read_ok", value: basename(node.id) }));
+}`;
+
 /** The body of a test, which is valid JavaScript and TypeScript. */
 const SCENARIO =
   `import { fuzz, simulate, SimulationError, TestCluster } from "glomers/testing";
@@ -43,6 +51,11 @@ export async function scenario() {
     fuzz(program, { workload: "g-set", pLoss: "much" }).catch(String),
   ]);
   if (!(error instanceof SimulationError)) throw error;
+  const diverged = await fuzz(new URL("./apart.ts", import.meta.url), {
+    workload: new URL("./workload.ts", import.meta.url),
+    nodeCount: 2,
+  }).catch((e) => e);
+  if (!(diverged instanceof SimulationError)) throw diverged;
   console.log("RESULT", figures.msgsPerOp, JSON.stringify(error.failure.replay));
 }`;
 
@@ -61,6 +74,11 @@ export async function testRunners(
   project: UserProject,
 ): Promise<void> {
   await project.write("node.ts", NODE);
+  await project.write("apart.ts", APART);
+  for (const name of ["workload.ts", "messages.ts"]) {
+    const example = `${INSTALLATION}examples/replicas/${name}`;
+    await project.write(name, Deno.readTextFileSync(example));
+  }
   await project.write("scenario.mjs", SCENARIO);
   await project.write("typed.mts", SCENARIO);
   await test.step("types", () => assertCompiles(`${project.folder}/typed.mts`));

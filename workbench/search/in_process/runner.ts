@@ -92,11 +92,17 @@ export class TestRunner implements SeedRunner {
     const rethrow = (reason: unknown): never => {
       throw reason;
     };
+    // Recording the variables repeats the imports within a run, and under its guard.
+    let isLoaded = false;
     const program = await loadFile(
       run.program,
       undefined,
-      (action) => runGuarded(rethrow, () => whileImporting(run, action)),
+      (action) =>
+        isLoaded
+          ? outsideScopes(action)
+          : runGuarded(rethrow, () => whileImporting(run, action)),
     );
+    isLoaded = true;
     return new TestRunner(program, load, host);
   }
 

@@ -48,6 +48,6 @@ Deno.test("imports: a failure names the importing file and the specifier", async
 Deno.test("imports: --program loads them too", needs("slow"), async () => {
   using files = project();
   const flags = "simulate -w echo --time-limit 1 --no-report --program";
-  const { code, text } = await glomers(...flags.split(" "), files.main);
-  assert.equal(code, 0, text);
+  const { code, out } = await glomers(...flags.split(" "), files.main);
+  assert.equal(code, 0, out);
 });
