@@ -60,22 +60,15 @@ export function Result(
     >
       <div class="scrolled">
         <header>
-          {(isOutdated || isFlyIoOnly || !outcomes) && (
-            <p
-              data-level={isFlyIoOnly ? "fly.io" : undefined}
-              class={isFlyIoOnly && !isOutdated ? "small credit" : "small soft"}
-            >
-              {isOutdated
-                ? "You have edited the code since this check."
-                : isFlyIoOnly
-                ? FLY_IO_CREDIT
-                : captionOf(stage, state)}
-            </p>
-          )}
-          {outcomes && !isOutdated && (
-            <Levels stage={stage} outcomes={outcomes} />
-          )}
-          {isFlyIoOnly && <p class="small">{describeStrictness(stage)}</p>}
+          {isOutdated
+            ? (
+              <p class="small soft">
+                You have edited the code since this check.
+              </p>
+            )
+            : outcomes || isFlyIoOnly
+            ? <Levels {...{ stage, outcomes, isFlyIoOnly }} />
+            : <p class="small soft">{captionOf(stage, state)}</p>}
           <h2>{headline}</h2>
           <p class="unseen" role="status">
             {status === "checking" ? "Checking" : headline}
@@ -146,13 +139,23 @@ export function Result(
   );
 }
 
-/** The outcomes of both levels in one line, which opens to show the reasons. */
-function Levels({ stage, outcomes }: { stage: Stage; outcomes: Outcomes }) {
-  const levels = describeLevels(stage, outcomes);
+interface LevelsProps {
+  readonly stage: Stage;
+  /** A result that an earlier release saved has only its level. */
+  readonly outcomes?: Outcomes;
+  readonly isFlyIoOnly: boolean;
+}
+
+/** The outcomes of both levels. The reasons are folded, to leave room for the path. */
+function Levels({ stage, outcomes, isFlyIoOnly }: LevelsProps) {
+  const levels = outcomes ? describeLevels(stage, outcomes) : [];
   return (
     <details class="levels small">
-      <summary>{levels.map(([verdict]) => verdict).join(" ")}</summary>
+      {isFlyIoOnly
+        ? <summary class="credit" data-level="fly.io">{FLY_IO_CREDIT}</summary>
+        : <summary>{levels.map(([verdict]) => verdict).join(" ")}</summary>}
       {levels.map((parts) => <p key={parts[0]}>{parts.join(" ")}</p>)}
+      {isFlyIoOnly && <p>{describeStrictness(stage)}</p>}
     </details>
   );
 }

@@ -42,10 +42,10 @@ testPage(
       .click();
     await result.getByRole("heading", { name: /stricter runs failed/ })
       .waitFor();
+    await result.getByText(FLY_IO_CREDIT).click();
+    await result.getByText("Our strict check: failed.").waitFor();
+    await result.getByText("fly.io's test: passed.").waitFor();
     await result.getByText("does not check").waitFor();
-    await result.getByText("Our strict check: failed. fly.io's test: passed.")
-      .click();
-    await result.locator(".levels p").first().waitFor();
     await page.getByRole("link", { name: "All", exact: true }).click();
     await page.getByRole("link", { name: /^Continue.*6c/ }).waitFor();
     const marks = await page.locator(".exercise-list li small").allInnerTexts();
