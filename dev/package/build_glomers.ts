@@ -122,6 +122,12 @@ function runBundler(flags: readonly string[]): void {
 }
 
 /**
+ * Matches a comment in which a package imports a type from its own files. Those
+ * are not in the bundle, so the type check of `deno publish` would fail.
+ */
+const TYPE_IMPORT = /\/\*\* @type \{import\("\..*?\*\//g;
+
+/**
  * Adapts a bundle to the oldest supported Node.js, which lacks `using`, the
  * `Deno` global and some built-in methods.
  */
@@ -135,7 +141,7 @@ function forNode(name: string, code: string): string {
   const body = outputText.replaceAll(
     "globalThis.addEventListener(",
     "globalEvents.addEventListener(",
-  );
+  ).replaceAll(TYPE_IMPORT, "");
   const isExecutable = EXECUTABLES.includes(name);
   const usesShim = isExecutable || /\b(Deno|globalEvents)\./.test(body);
   const lines = name === "glomers.js" ? ["#!/usr/bin/env node"] : [];

@@ -313,7 +313,11 @@ testPackage("the documented CI commands test a node", async (test) => {
   }
 });
 
-testPackage("no library replaces a built-in of its host", async () => {
+/** Matches the timers, clocks and random functions that become virtual in a node. */
+const VIRTUAL_GLOBAL =
+  /^(Date|Math\.random|(set|clear)(Immediate|Interval|Timeout)|queueMicrotask|AbortSignal\.timeout|Performance\.prototype\.now|Crypto\.prototype\.(getRandomValues|randomUUID)|Temporal\.Now)\b/;
+
+testPackage("only glomers/testing replaces built-ins of its host", async () => {
   const there = await projects.fromArchive();
   await Deno.copyFile(
     `${import.meta.dirname}/guest.mjs`,
@@ -323,7 +327,10 @@ testPackage("no library replaces a built-in of its host", async () => {
     const { code, out, err } = await there.run(`node guest.mjs ${library}`);
     assert.equal(code, 0, err);
     const { replaced, added } = JSON.parse(out);
-    assert.deepEqual(replaced, [], library);
+    const isTesting = library === "glomers/testing";
+    assert.equal(replaced.includes("Date.now"), isTesting, library);
+    const isExpected = (name: string) => isTesting && VIRTUAL_GLOBAL.test(name);
+    assert.deepEqual(replaced, replaced.filter(isExpected), library);
     // These names would mislead the host's feature detection.
     for (const name of ["Deno", "addEventListener", "JSON.rawJSON"]) {
       assert.ok(!added.includes(name), `${library} defines ${name}`);
