@@ -611,7 +611,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "client-timeout",
     "data-dir",
     "inspect-wait",
-    "allow-env",
+    "watch", // test runners
     "allow-read",
     "allow-write", // disks
     // Options of the solutions, and of custom workloads in the docs.
