@@ -67,7 +67,13 @@ export function Result(
               </p>
             )
             : outcomes || isFlyIoOnly
-            ? <Levels {...{ stage, outcomes, isFlyIoOnly }} />
+            ? (
+              <Levels
+                stage={stage}
+                outcomes={outcomes}
+                isFlyIoOnly={isFlyIoOnly}
+              />
+            )
             : <p class="small soft">{captionOf(stage, state)}</p>}
           <h2>{headline}</h2>
           <p class="unseen" role="status">
