@@ -15,13 +15,12 @@
  * @module
  */
 import { type Runtime } from "@glomers/maelstrom";
-import { traceOf } from "@glomers/maelstrom/basics";
 import { START_DATE } from "../../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
 import { GlobalVariables } from "./global_variables.ts";
 import { createNodeConsole } from "./node_console.ts";
-import { ExitSignal, type NodeProcess } from "./node_process.ts";
-import { Timers } from "./timers.ts";
+import { type NodeProcess } from "./node_process.ts";
+import { runCallback, Timers } from "./timers.ts";
 
 /** The names of the global object. */
 const GLOBAL_OBJECT: readonly string[] = ["globalThis", "self", "global"];
@@ -126,14 +125,9 @@ export class NodeScope {
     return storage ? storage.run(this, action) : action();
   }
 
-  /** Calls a callback, and logs its exception as the library's `run` would. */
+  /** Calls a callback, and treats its exception like one in a timer. */
   catching(callback: () => void): void {
-    try {
-      callback();
-    } catch (error) {
-      if (error instanceof ExitSignal) return;
-      this.runtime.log(`uncaught: ${traceOf(error)}`);
-    }
+    runCallback(this.runtime, callback);
   }
 
   /** Makes the globals act on the real machine. */

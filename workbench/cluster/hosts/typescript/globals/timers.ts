@@ -18,6 +18,15 @@ const IMMEDIATE_DELAY = 0.1;
 
 type TimerRuntime = Pick<Runtime, "setTimer" | "log">;
 
+/** Calls a node's callback. Like the library's `run`, it only logs an exception. */
+export function runCallback(runtime: TimerRuntime, callback: () => void): void {
+  try {
+    callback();
+  } catch (error) {
+    runtime.log(`uncaught: ${traceOf(error)}`);
+  }
+}
+
 /** The timers of one incarnation of a node. */
 export class Timers {
   readonly #active = new Map<number, Timeout>();
@@ -97,12 +106,7 @@ class Timeout {
     const { id, callback, repeats } = this.#settings;
     if (repeats) this.refresh();
     else this.#active.delete(id);
-    try {
-      callback();
-    } catch (error) {
-      // The library's `run` also logs such an error and keeps the node running.
-      this.#runtime.log(`uncaught: ${traceOf(error)}`);
-    }
+    runCallback(this.#runtime, callback);
   }
 
   close(): this {
