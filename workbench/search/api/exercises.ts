@@ -18,6 +18,7 @@ export {
 } from "../exercises/criterion.ts";
 export {
   flyIoFlags,
+  hasFlyIoLimits,
   simulatedFlyIoFlags,
   withFlyIoLimits,
 } from "../exercises/fly_io.ts";

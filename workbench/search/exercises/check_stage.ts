@@ -11,8 +11,8 @@ import { Benchmark } from "./benchmark.ts";
 import {
   describeChance,
   flyIoRuns,
+  hasFlyIoLimits,
   passesFlyIo,
-  withFlyIoLimits,
 } from "./fly_io.ts";
 import {
   describeExcess,
@@ -169,8 +169,6 @@ const numbersFrom = (first: number, count: number): number[] =>
 /** One check of a program, from the first seed to the result. */
 class StageChecker {
   readonly #isFlyIo: boolean;
-  /** Whether fly.io sets limits. The benchmark is then fly.io's test. */
-  readonly #hasFlyIoLimits: boolean;
   readonly #hasFewerRuns: boolean | undefined;
   readonly #benchmark: Benchmark | undefined;
   readonly #jobs: readonly SeedJob[];
@@ -183,9 +181,7 @@ class StageChecker {
     const { isExecutable, hasFewerRuns = isExecutable, level } = options;
     this.#hasFewerRuns = hasFewerRuns;
     this.#isFlyIo = level === "fly.io";
-    this.#hasFlyIoLimits =
-      withFlyIoLimits(stage).benchmark.limits !== undefined;
-    this.#benchmark = this.#isFlyIo && !this.#hasFlyIoLimits
+    this.#benchmark = this.#isFlyIo && !hasFlyIoLimits(stage)
       ? undefined
       : new Benchmark(stage, { ...options, hasFewerRuns });
     this.#jobs = this.#seedJobs();
@@ -289,7 +285,7 @@ class StageChecker {
   #seedJobs(): SeedJob[] {
     const { stage, options: { program, host, stopsEarly } } = this;
     if (this.#isFlyIo) {
-      if (this.#hasFlyIoLimits) return this.#benchmarkJobs();
+      if (hasFlyIoLimits(stage)) return this.#benchmarkJobs();
       return flyIoRuns(stage, program, this.#hasFewerRuns).map((run) =>
         this.#complete({ run, stopsAtFailure: stopsEarly })
       );
@@ -372,7 +368,7 @@ class StageChecker {
     const reason = [outcome.reason ?? [], remarks].flat().join(" ");
     return {
       ...!this.#isFlyIo && { strict: outcome },
-      ...(this.#isFlyIo || this.#hasFlyIoLimits) &&
+      ...(this.#isFlyIo || hasFlyIoLimits(this.stage)) &&
         { "fly.io": reason ? { ...outcome, reason } : outcome },
     };
   }

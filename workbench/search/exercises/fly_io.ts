@@ -63,6 +63,10 @@ export function withFlyIoLimits(stage: Stage): Stage {
   return { ...stage, benchmark: { ...stage.benchmark, limits } };
 }
 
+/** Checks whether fly.io sets limits. The benchmark is then fly.io's test. */
+export const hasFlyIoLimits = (stage: Stage): boolean =>
+  withFlyIoLimits(stage).benchmark.limits !== undefined;
+
 /**
  * Returns the simulated runs of fly.io's test.
  *

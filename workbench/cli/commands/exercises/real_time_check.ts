@@ -16,6 +16,7 @@ import {
   failed,
   flyIoFailure,
   flyIoFlags,
+  hasFlyIoLimits,
   type Outcome,
   type Outcomes,
   PASSED,
@@ -78,9 +79,7 @@ export async function checkInRealTime(
   const measured = await runOnce(flags, program, settings);
   if (measured.valid !== true) return { strict: failed(problemOf(measured)) };
   const strict = await applyLimits(stage, measured, settings);
-  // If fly.io sets the limits, the benchmark is its test.
-  const isFlyIoTest = withFlyIoLimits(stage).benchmark.limits !== undefined;
-  return { strict, ...isFlyIoTest && { "fly.io": strict } };
+  return { strict, ...hasFlyIoLimits(stage) && { "fly.io": strict } };
 }
 
 /** Runs the burst of the check for races, and returns its outcome. */
