@@ -138,6 +138,11 @@ export interface CheckResult {
   readonly explanation?: readonly string[];
   /** Paragraphs about behavior that is unusual but allowed. */
   readonly notes?: readonly string[];
+  /**
+   * For an unknown verdict, the `--map` entries of the reading that its finding
+   * proposes.
+   */
+  readonly suggestions?: readonly string[];
 }
 
 /**
@@ -316,6 +321,7 @@ const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
   "forms",
   "figures",
   "applied",
+  "suggestions",
 ]);
 
 /** Returns a result as it is stored, with its details at the top level. */

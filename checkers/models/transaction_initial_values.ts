@@ -7,7 +7,7 @@ import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { canonicalJson, parseJson, sameJson } from "@glomers/common";
 import { type CheckResult, combine } from "../result.ts";
-import { isZeroValue } from "../txn/register/versions.ts";
+import { type CanBeInitial, isZeroValue } from "../txn/register/versions.ts";
 import { type TxnOptions } from "../txn/result.ts";
 import { checkRwRegister } from "../txn/register/rw_register.ts";
 import { eventName } from "../findings/words.ts";
@@ -31,23 +31,38 @@ interface InitialRead {
  */
 const DEFAULT_STARTS: readonly string[] = ["null", "0"];
 
-/** Checks whether the option `initial` allows a key to start with a value. */
-export function mayBeInitial(value: unknown, initial: unknown): boolean {
-  if (initial === undefined) return isZeroValue(value);
-  return initial === ANY || sameJson(value, statedValue(initial));
+/** What is known about the values that keys had before a history. */
+export interface InitialOptions {
+  /** The value of `--initial`. */
+  readonly initial?: unknown;
+  /** The rows that a SQL log found in its table, by their keys as JSON. */
+  readonly initialRows?: ReadonlyMap<string, unknown>;
+}
+
+/** Returns a test of whether a key may start with a value. */
+export function initialValueTest(
+  { initial, initialRows }: InitialOptions,
+): CanBeInitial {
+  return (value, key) => {
+    if (sameJson(value, initialRows?.get(canonicalJson(key)) ?? null)) {
+      return true;
+    }
+    if (initial === undefined) return isZeroValue(value);
+    return initial === ANY || sameJson(value, statedValue(initial));
+  };
 }
 
 /**
  * Checks the transactions and verifies that their reads agree on the initial
  * values.
  *
- * If the `initial` option is not given, only `null`, `0`, `""` and `false` can
- * be initial values. A read of any other value that no transaction wrote is
+ * Without `initial` and `initialRows`, only `null`, `0`, `""` and `false` can be
+ * initial values. A read of any other value that no transaction wrote is
  * reported as a `garbage-read` anomaly.
  */
 export function checkRwRegisterFromInitial(
   history: History,
-  { initial, observe, ...options }: TxnOptions & { readonly initial?: unknown },
+  { initial, initialRows, observe, ...options }: TxnOptions & InitialOptions,
 ): CheckResult {
   const isStated = initial !== undefined && initial !== ANY;
   let hasUnwrittenValue = false;
@@ -59,19 +74,23 @@ export function checkRwRegisterFromInitial(
         assumesInitialValues: hasUnwrittenValue || isStated,
       }),
   };
-  const result = checkRwRegister(history, observed, (value) => {
+  const canBeInitial = initialValueTest({ initial, initialRows });
+  const result = checkRwRegister(history, observed, (value, key) => {
     hasUnwrittenValue = true;
-    return mayBeInitial(value, initial);
+    return canBeInitial(value, key);
   }, !isStated || statedValue(initial) === null);
   // If no read returned a value that was never written, every key started
   // empty, so the reads already agree.
   if (result.valid === false || !hasUnwrittenValue && !isStated) return result;
 
   const anomalies = new Anomalies(history);
-  const stated = isStated ? canonicalJson(statedValue(initial)) : undefined;
   const starts = new Map<string, string>();
   for (const { op, key, value } of initialReads(history)) {
-    const start = starts.getOrInsert(key, stated ?? value);
+    const found = initialRows?.get(key);
+    const start = starts.getOrInsert(
+      key,
+      isStated ? canonicalJson(found ?? statedValue(initial)) : value,
+    );
     if (value === start) continue;
     anomalies.add("garbage-read", () => ({
       op: op.index,
@@ -86,6 +105,7 @@ export function checkRwRegisterFromInitial(
   if (anomalies.counts.size > 0) return combine(verdictOf(anomalies), result);
   if (initial !== undefined || result.valid !== true) return result;
 
+  for (const key of initialRows?.keys() ?? []) starts.delete(key);
   const [first = "null", ...others] = new Set(starts.values());
   if (others.length > 0) return unconfirmedStart(undefined, undefined);
   if (DEFAULT_STARTS.includes(first)) return result;

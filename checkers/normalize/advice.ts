@@ -22,17 +22,25 @@ export class ReadingsError extends HistoryError {
   override readonly suggestions: readonly string[];
   override readonly needsMapping: boolean;
 
-  /** @param areTested whether each reading is known to fit the file */
+  /**
+   * @param areTested whether each reading is known to fit the file
+   * @param fallback the entries that read the file without the doubtful fields
+   */
   constructor(
     readonly problem: string,
     line: number | undefined,
     readonly readings: readonly Reading[],
     areTested = false,
+    readonly fallback: Reading = [],
   ) {
     const isOnly = areTested && readings.length === 1;
-    super(problem + describeReadings(readings, isOnly), line);
-    this.suggestions = isOnly ? readings[0] : [];
-    this.needsMapping = readings.length > 0;
+    const fallsBack = readings.length === 0 && fallback.length > 0;
+    const advice = fallsBack
+      ? `. To check it without real time, add ${asFlags(...fallback)}`
+      : describeReadings(readings, isOnly);
+    super(problem + advice, line);
+    this.suggestions = isOnly ? readings[0] : fallsBack ? fallback : [];
+    this.needsMapping = readings.length > 0 || fallsBack;
   }
 }
 
@@ -67,7 +75,7 @@ export function withTestedAdvice<T>(
     return stage();
   } catch (error) {
     if (!(error instanceof ReadingsError)) throw error;
-    const { problem, line = 0, readings } = error;
+    const { problem, line = 0, readings, fallback } = error;
     const lines = file.lines.slice(0, SAMPLE_SIZE);
     const isInSample = line <= (lines.at(-1) ?? 0);
     if (!isInSample || readings.length > MAX_TESTED) throw error;
@@ -84,7 +92,7 @@ export function withTestedAdvice<T>(
     );
     // A reading that only leads to the next question is not confirmed.
     const areTested = !outcomes.includes("incomplete");
-    throw new ReadingsError(problem, error.line, fitting, areTested);
+    throw new ReadingsError(problem, error.line, fitting, areTested, fallback);
   }
 }
 

@@ -31,6 +31,9 @@ const TRANSACTION: ErrorMeaning = { type: "fail", undoes: "transaction" };
 const USUALLY_STATEMENT: ErrorMeaning = { ...STATEMENT, varies: true };
 const USUALLY_TRANSACTION: ErrorMeaning = { ...TRANSACTION, varies: true };
 
+/** SQLSTATE 40001, which MySQL's JDBC driver also reports for a lock timeout. */
+const ROLLBACK_STATE: ErrorMeaning = { ...USUALLY_TRANSACTION };
+
 const INDETERMINATE: ErrorMeaning = { type: "info" };
 
 type ErrorTable = readonly (readonly [RegExp, ErrorMeaning])[];
@@ -57,7 +60,8 @@ const SQL_ERRORS: ErrorTable = [
   // PostgreSQL's errcodes.txt. A client that sets a savepoint before each
   // statement survives an error of class 40, and never receives 25P02.
   [/^25P02\b|transaction is aborted/i, TRANSACTION],
-  [/^(4000[012]|40P01)\b/i, USUALLY_TRANSACTION],
+  [/^40001\b/, ROLLBACK_STATE],
+  [/^(4000[02]|40P01)\b/i, USUALLY_TRANSACTION],
   [/could not serialize|serialization.?failure/i, USUALLY_TRANSACTION],
   [/^deadlock|deadlock(.?detected|$)/i, USUALLY_TRANSACTION],
   // CockroachDB, "Transaction Retry Error Reference".
@@ -159,9 +163,8 @@ function meaningIn(
   meaning: ErrorMeaning,
 ): ErrorMeaning {
   // In PostgreSQL, the effect depends on the savepoints and not on the code.
-  if (
-    database === "postgres" || meaning.type === "info"
-  ) return meaning;
+  if (database === "postgres" || meaning.type === "info") return meaning;
+  if (meaning === ROLLBACK_STATE) return meaning;
   return meaning.undoes === "transaction" ? TRANSACTION : STATEMENT;
 }
 

@@ -57,3 +57,17 @@ export function looseText(value: unknown): string {
   const text = `${isObject(value) ? floatText(value) : value}`;
   return text.includes(".") ? text.replace(/^(-?\d+)\.0+$/, "$1") : text;
 }
+
+/** Returns a key for a `Map`. Numbers and most strings need no serialization. */
+export function identityOf(value: unknown): unknown {
+  const needsJson = typeof value === "object" ||
+    typeof value === "string" && value.startsWith("#");
+  return needsJson ? `#${canonicalJson(value)}` : value;
+}
+
+/** Returns text that is the same for 1.5 and "1.50", and for true and 1. */
+export function numberText(value: unknown): string {
+  if (typeof value === "boolean") return value ? "1" : "0";
+  const text = looseText(value);
+  return text.includes(".") ? text.replace(/^(-?\d+\.\d*?)0+$/, "$1") : text;
+}

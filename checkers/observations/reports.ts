@@ -43,6 +43,8 @@ export interface Report {
   readonly hasReply: boolean;
   /** Checks that the row cannot already have had the value, in a log of statements. */
   readonly isNewValue?: () => boolean;
+  /** Whether the log suggests that the statement has a condition besides its key. */
+  readonly hintsAtCondition?: boolean;
   readonly surplus?: Observation["surplus"];
   /** The key and the number of preceding steps, in a transaction. */
   readonly place?: { readonly key: unknown; readonly step: number };

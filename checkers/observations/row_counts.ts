@@ -1,33 +1,40 @@
 /**
  * Decides whether SQL statements wrote anything when their counts of rows are
- * missing, or may count the rows that were returned.
+ * missing, or may count the rows that were returned. Also finds the counts of 0
+ * that suggest a further condition.
  *
  * @module
  */
 import { canonicalJson, countLeading } from "@glomers/common";
+import { fold } from "../formats/field_names.ts";
 import { type Assumptions } from "../normalize/assumptions.ts";
 import { statedMeaning } from "../normalize/database_meanings.ts";
+import { isSqlText } from "../normalize/records/sql_text.ts";
 import { type Mapping } from "../normalize/mapping.ts";
-import { completionOf, invocationOf } from "../normalize/records/recording.ts";
-import { isAbort } from "../normalize/records/sessions.ts";
 import {
+  plainOutcomeOf,
+  transactionEnd,
+  transactionStart,
+} from "../normalize/records/sessions.ts";
+import { spareCellsIn } from "../normalize/records/sql_columns.ts";
+import {
+  accessesData,
   isSuccessfulAccess,
   type Statement,
 } from "../normalize/records/sql_words.ts";
-import { isNothing, looseText } from "../normalize/values.ts";
+import { identityOf, isNothing, looseText } from "../normalize/values.ts";
 import { countIn, type Report } from "./reports.ts";
 
-const CREATES = /^(insert|upsert|replace|merge)$/i;
-const DELETES = /^(d|del|delete|remove)$/i;
+export const CREATES = /^(insert|upsert|replace|merge)$/i;
+export const DELETES = /^(d|del|delete|remove)$/i;
+const UPDATES = /^update$/i;
 /** The names of counts that cannot mean the rows that a statement returned. */
 const COUNTS_WRITES = /affected|change|updated|matched/i;
 
 /** A log of statements, whose reports are revised in place. */
 interface StatementLog {
-  readonly transactions: readonly (readonly Statement[])[];
+  readonly all: readonly Statement[];
   readonly reports: Map<Statement, Report>;
-  /** The time of each event, by its ID. */
-  readonly times: Float64Array;
   readonly mapping: Mapping;
   readonly log: Assumptions;
 }
@@ -44,16 +51,17 @@ interface Access {
 export function settleRowCounts(statements: StatementLog): void {
   settleZeroCounts(statements);
   settleUncountedUpdates(statements);
+  markCondition(statements);
 }
 
 /** Returns a test of whether any statement saw the value of a write. */
 function seenWrites(
-  { transactions, reports }: StatementLog,
+  { all, reports }: StatementLog,
 ): (write: Statement) => boolean {
   const versionOf = ({ request }: Statement, value: unknown): string =>
     canonicalJson([request.key ?? null, value ?? null]);
   const seen = new Set<string>();
-  for (const row of transactions.flat().filter(isSuccessfulAccess)) {
+  for (const row of all.filter(isSuccessfulAccess)) {
     const previous = reports.get(row)?.cells.previous;
     if (previous) seen.add(versionOf(row, previous.value));
     if (row.kind === "read") {
@@ -109,7 +117,14 @@ function settleUncountedUpdates(statements: StatementLog): void {
   // A workload that neither creates nor deletes rows runs on existing ones.
   const hasFixedRows = !reports.keys().some(changesExistence);
   if (stated === "ok" || stated === undefined && hasFixedRows) return;
-  for (const [row, report] of doubtfulUpdates(statements)) {
+  const uncounted = reports.entries().filter(([, { f, cells }]) =>
+    UPDATES.test(f) && countIn(cells.rows) === undefined
+  ).toArray();
+  if (uncounted.length === 0) return;
+  const isSeen = seenWrites(statements);
+  const hasRow = rowsFound(statements, isSeen);
+  for (const [row, report] of uncounted) {
+    if (isSeen(row) || hasRow(row)) continue;
     if (stated === undefined && mapping.database !== undefined) {
       log.observe(
         "Some UPDATEs have no count of rows and may have found no row, so their writes are not checked.",
@@ -131,38 +146,77 @@ function changesExistence({ f }: Statement): boolean {
   return CREATES.test(f) || DELETES.test(f);
 }
 
-/** Yields each uncounted UPDATE whose value was never seen and whose row may have been missing. */
-function* doubtfulUpdates(
-  statements: StatementLog,
-): Generator<[Statement, Report]> {
-  const { reports } = statements;
-  const isUncounted = ({ f, cells }: Report): boolean =>
-    /^update$/i.test(f) && countIn(cells.rows) === undefined;
-  if (!reports.values().some(isUncounted)) return;
-  const isSeen = seenWrites(statements);
+/**
+ * Marks the first UPDATE and DELETE whose count of 0 hints at a condition besides
+ * the key. Either it has a value in an unused column, or its row existed and it
+ * is no isolated case: another UPDATE changed that row, as with optimistic
+ * locking, or another statement also missed a row.
+ */
+function markCondition(statements: StatementLog): void {
+  const { all, reports, mapping } = statements;
+  // Without a database, every such count leads to a question.
+  if (mapping.database === undefined) return;
+  const refused = reports.keys().filter(({ f, count }) =>
+    count === 0 && (UPDATES.test(f) || DELETES.test(f))
+  ).toArray();
+  if (refused.length === 0) return;
+  const spareCells = spareCellsIn(all, mapping);
+  const hasRow = rowsFound(statements, () => false);
+  const changed = new Set(
+    reports.keys().filter(({ f, count }) => count !== 0 && UPDATES.test(f))
+      .map(keyOf),
+  );
+  for (const rows of Map.groupBy(refused, ({ f }) => fold(f)).values()) {
+    const misses = rows.filter(hasRow);
+    const row = misses.find((row) =>
+      misses.length > 1 || changed.has(keyOf(row)) || spareCells(row).length > 0
+    ) ?? rows.find((row) =>
+      spareCells(row).some(([, cell]) =>
+        !isSqlText(cell)
+      )
+    );
+    if (row) reports.set(row, { ...reports.get(row)!, hintsAtCondition: true });
+  }
+}
+
+const keyOf = ({ request }: Statement): unknown => identityOf(request.key);
+
+/** Returns a test of whether the log shows that the row of a write existed. */
+function rowsFound(
+  { all }: StatementLog,
+  isSeen: (write: Statement) => boolean,
+): (write: Statement) => boolean {
   const provesRow = ({ row, outcome }: Access): boolean =>
     outcome === "ok" && !DELETES.test(row.f) &&
     (row.kind === "read"
       ? !isNothing(row.value)
-      : CREATES.test(row.f) || isSeen(row));
-
+      : CREATES.test(row.f) || Boolean(row.count) || isSeen(row));
   const byKey = Map.groupBy(
-    accessesOf(statements),
-    ({ row }) => canonicalJson(row.request.key),
+    all.filter((row) => accessesData(row) && row.outcome !== "fail"),
+    keyOf,
   );
-  for (const accesses of byKey.values()) {
+  const outcomes = new Map<readonly Statement[], Access["outcome"]>();
+  const accessOf = (row: Statement): Access => ({
+    row,
+    transaction: row.transaction,
+    start: transactionStart(row),
+    end: transactionEnd(row),
+    outcome: outcomes.getOrInsertComputed(row.transaction, plainOutcomeOf),
+  });
+  const finderOf = (key: unknown): (write: Access) => boolean => {
+    const accesses = byKey.get(key)!.map(accessOf);
     const proofs = accesses.filter(provesRow);
     const changes = accesses.filter(({ row }) => changesExistence(row));
-    if (proofs.length > 0 && changes.length === 0) continue;
-    const deletes = changes.filter(({ row }) => DELETES.test(row.f));
-    const findsRow = rowFinder(proofs, deletes);
-    for (const access of accesses) {
-      const { row } = access;
-      const report = reports.get(row);
-      if (!report || !isUncounted(report) || isSeen(row)) continue;
-      if (!findsRow(access)) yield [row, report];
-    }
-  }
+    if (proofs.length > 0 && changes.length === 0) return () => true;
+    return rowFinder(
+      proofs,
+      changes.filter(({ row }) => DELETES.test(row.f) && row.count !== 0),
+    );
+  };
+  const finders = new Map<unknown, (write: Access) => boolean>();
+  return (write) =>
+    isNothing(write.request.key) ||
+    finders.getOrInsertComputed(keyOf(write), finderOf)(accessOf(write));
 }
 
 /** Returns a test of whether a row existed before an UPDATE, with no DELETE in between. */
@@ -203,29 +257,4 @@ function latestTimes(
   }
   return (isEarly) =>
     latest[countLeading(sorted.length, (i) => isEarly(sorted[i]))];
-}
-
-function accessesOf({ transactions, times }: StatementLog): Access[] {
-  return transactions.flatMap((transaction) => {
-    const last = transaction[transaction.length - 1];
-    const start = times[invocationOf(transaction[0].position)];
-    const end = last.outcome === "info"
-      ? Infinity
-      : times[completionOf(last.position)];
-    const outcome = outcomeOf(transaction);
-    return transaction
-      .filter((row) => row.outcome !== "fail" && !isNothing(row.request.key))
-      .map((row) => ({ row, transaction, start, end, outcome }));
-  });
-}
-
-/** Returns `info` unless all of the statements plainly took effect, or none did. */
-function outcomeOf(rows: readonly Statement[]): Access["outcome"] {
-  const last = rows[rows.length - 1];
-  if (last.kind === "rollback" || isAbort(last)) return "fail";
-  const isComplete = last.kind === "commit" || rows[0].kind !== "begin";
-  const isIntact = rows.every(({ outcome, kind }) =>
-    outcome === "ok" && kind !== "undo"
-  );
-  return isComplete && isIntact ? "ok" : "info";
 }

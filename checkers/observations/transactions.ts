@@ -9,7 +9,8 @@ import { implies } from "../dependencies/consistency_models.ts";
 import { type History } from "../history.ts";
 import {
   checkRwRegisterFromInitial,
-  mayBeInitial,
+  type InitialOptions,
+  initialValueTest,
 } from "../models/transaction_initial_values.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { hasNoDependencies } from "../txn/each_model.ts";
@@ -21,8 +22,7 @@ import { type Observation, OBSERVATIONS } from "./observation.ts";
 import { limitResult, unexplainedResult } from "../txn/rows/results.ts";
 import { say } from "../findings/sentence.ts";
 
-type Options = LevelOptions & {
-  readonly initial?: unknown;
+type Options = LevelOptions & InitialOptions & {
   /** Whether strict mode set `initial`, which then says nothing about rows. */
   readonly isInitialImplied?: boolean;
 };
@@ -91,7 +91,7 @@ function refine(
   history: History,
   model: string,
   analysis: Analysis,
-  { initial, rows }: Options,
+  options: Options,
 ): Analysis {
   /** The model that holds even if every observation is a read. */
   let proven: string | undefined;
@@ -105,12 +105,12 @@ function refine(
       rewritten,
       {
         consistencyModels: [level],
-        rows,
+        rows: options.rows,
         observe(_, found) {
           if (includes === all) proven = found.proven;
         },
       },
-      (value) => mayBeInitial(value, initial),
+      initialValueTest(options),
     );
     if (result.valid === true || hasNoDependencies(result)) continue;
     return {

@@ -37,6 +37,8 @@ export class WriteObserver {
   readonly #recordsAbsence = new Set<string>();
   /** The statements that failed on a key that exists, and so do not overwrite one. */
   readonly #rejectsDuplicates = new Set<string>();
+  /** The line of a write that hints at a condition besides the key, by its function. */
+  readonly #conditionLines = new Map<string, number>();
 
   constructor(
     reports: readonly Report[],
@@ -50,7 +52,14 @@ export class WriteObserver {
         this.#rejectsDuplicates.add(f);
       }
     }
-    for (const { f, cells: { previous } } of reports) {
+    const { database } = context.mapping;
+    for (const report of reports) {
+      const { f, line, isRefused, cells: { previous } } = report;
+      if (report.hintsAtCondition) this.#conditionLines.set(fold(f), line);
+      // MySQL also counts 0 for an upsert that leaves its row as it was.
+      if (isRefused && (database === "postgres" || database === "sqlite")) {
+        this.#rejectsDuplicates.add(f);
+      }
       if (previous === undefined) continue;
       if (isEmpty(previous)) this.#recordsAbsence.add(f);
       else if (previous.value || previous.isMapped) {
@@ -97,7 +106,6 @@ export class WriteObserver {
   #existence({ f, cells, isRefused, isNewValue }: Report): Seen | undefined {
     const { rows, "if-absent": condition } = cells;
     const name = fold(f);
-    const isSql = /^(insert|update|delete)$/.test(name);
     const { database } = this.context.mapping;
     const count = countIn(rows);
     /**
@@ -116,12 +124,8 @@ export class WriteObserver {
       ]);
       const left = `${name}.${word}`;
       if (stated !== undefined) return stated === strict;
-      // MySQL does not count a row that already had the value.
-      const countsChanges = database === "mysql" || database === "mariadb";
-      const needsValue = countsChanges && left === "update.0" && !rows?.matched;
-      if (needsValue && isNewValue) return isNewValue();
-      if (question && (needsValue || !isSql || !database)) {
-        this.#ask(question, `${left}=${lenient}`, `${left}=${strict}`, isSql);
+      if (question) {
+        this.#ask(question, `${left}=${lenient}`, `${left}=${strict}`);
       }
       return true;
     };
@@ -142,7 +146,7 @@ export class WriteObserver {
     if (isConditional || name === "insert" && !condition && count !== 2) {
       const which = condition ? `${f} with "${condition.field}"` : f;
       const text = `A successful ${which} is read as finding its key absent. ` +
-        "It may instead overwrite a key that exists.";
+        "It may instead overwrite a key that exists, as an upsert does.";
       return isStrict(
           "exists",
           ["fail", "ok"],
@@ -153,25 +157,33 @@ export class WriteObserver {
     }
     if (count === undefined || !NEEDS_KEY.test(name)) return undefined;
     if (count === 0 && !countIn(rows?.matched)) {
-      const text = `Each ${f} that changed no rows is read as finding its ` +
-        "key absent. It may instead have had a further condition" +
-        (name === "update"
+      // MySQL does not count a row that already had the value.
+      const countsChanges = name === "update" && !rows?.matched &&
+        (database === "mysql" || database === "mariadb");
+      const isStated = this.context.mapping.meaningOf("0", name) !== undefined;
+      if (countsChanges && !isStated && isNewValue?.() === false) {
+        return undefined;
+      }
+      const line = this.#conditionLines.get(name);
+      const text = `Each ${f} that changed no rows` +
+        (line === undefined ? "" : `, as on line ${line},`) +
+        " is read as finding its key absent. It may instead have had a " +
+        "further condition, such as a version" +
+        (name === "update" && (countsChanges ? !isNewValue : !database)
           ? ", or the count may omit rows that already had the value, as in MySQL."
           : ".");
-      return isStrict("0", ["absent", "fail"], text) ? "absent" : undefined;
+      // Only a log of statements is searched for hints.
+      const isOpen = line !== undefined || !database || !isNewValue;
+      return isStrict("0", ["absent", "fail"], isOpen ? text : undefined)
+        ? "absent"
+        : undefined;
     }
     return isStrict("missing", ["fail", "ok"]) ? "present" : undefined;
   }
 
-  #ask(
-    text: string,
-    lenient: string,
-    strict: string,
-    isAboutDatabase = false,
-  ): void {
+  #ask(text: string, lenient: string, strict: string): void {
     this.context.log.ambiguous(text, lenient, strict, {
       anomaly: IMPOSSIBLE_WRITE,
-      isAboutDatabase,
     });
   }
 }

@@ -32,6 +32,7 @@ import {
   type OpenReadings,
   withQuestions,
 } from "../questions/questions.ts";
+import { checkerFor } from "../questions/sql/checker.ts";
 import { explainRealTime } from "./real_time_notes.ts";
 import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../models/unchecked.ts";
@@ -83,6 +84,8 @@ export interface Prepared<Events = History | CompactHistory> {
   /** The data for reading the file again, if it is ambiguous. */
   readonly ambiguous?: {
     readonly recording: InterpretedHistory;
+    /** The model's checker, which is not bound to this reading of the file. */
+    readonly checker: Checker;
     readonly ambiguities: readonly Ambiguity[];
   };
   /** The readings that fit unknown fields, if there are any. */
@@ -149,7 +152,7 @@ export function prepare(
     ...checker.ambiguitiesIn?.(history, checkerOptions) ?? [],
   ];
   return {
-    checker,
+    checker: checkerFor(recording, checker, checkerOptions),
     history,
     hasRealTime,
     hasTimestamps: hasRealTime && timeline.hasTimes,
@@ -163,7 +166,9 @@ export function prepare(
     ),
     isVerbatim,
     truncated: recording.mapping.ignoresTruncation ? [] : file.truncated,
-    ambiguous: ambiguities.length > 0 ? { recording, ambiguities } : undefined,
+    ambiguous: ambiguities.length > 0
+      ? { recording, checker, ambiguities }
+      : undefined,
     open: openReadings(normalized.readings, { recording }, checker, requested),
     routineNotes: normalized.routineNotes.map(present),
     notes: weaker === undefined ? notes : [
@@ -221,7 +226,7 @@ function checkEvents(
       isUnchecked
     );
     const isInvalid = (lenient: readonly Ambiguity[]): boolean =>
-      isInvalidEitherWay(recording, lenient, checker, checkerOptions);
+      isInvalidEitherWay(recording, lenient, ambiguous.checker, checkerOptions);
     const isInDoubt = result.valid === false &&
       (recording.statements === undefined ||
         ambiguities.some((ambiguity) => mayExcuse(ambiguity, result)));
@@ -358,7 +363,8 @@ function isInvalidEitherWay(
       withEntries(recording.interpretation, entries),
     );
     const { history } = normalize(lenient, checker);
-    return checker.check(history, options).valid === false;
+    return checkerFor(lenient, checker, options).check(history, options)
+      .valid === false;
   } catch (error) {
     // The file contradicts the lenient interpretation, so the strict
     // interpretation must be the right one.

@@ -51,8 +51,21 @@ function fromStatement(statement: Statement): RecordAccess {
     isStated: statesOutcome(response),
     key: request.key,
     value: statement.value,
-    unused: unusedOf(request, response),
+    unused: withoutEcho(unusedOf(request, response), statement),
   };
+}
+
+/** Empties a cell that repeats its statement, because "ROLLBACK" is also an outcome. */
+function withoutEcho(
+  unused: EventFields | undefined,
+  { kind, f }: Statement,
+): EventFields | undefined {
+  if (unused === undefined || kind !== "rollback") return unused;
+  return Object.fromEntries(
+    Object.entries(unused).map((
+      [name, cell],
+    ) => [name, cell === f ? null : cell]),
+  );
 }
 
 function fromOperation(operation: RuleOperation): RecordAccess[] {

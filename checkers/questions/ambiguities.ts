@@ -38,11 +38,14 @@ export function ambiguousResult(
   const otherwise = confirmations.length === ambiguities.length
     ? `With ${asFlags(...confirmations)}`
     : "Otherwise";
-  return unknownResult(
+  const isGuess = ambiguities.some(({ entry, advice = entry }) =>
+    advice !== entry
+  );
+  const question = unknownResult(
     "ambiguous-input",
     needsDatabase(ambiguities, mapping)
       ? `The verdict depends on the database: add ${DATABASE_FLAG}`
-      : ambiguities.some(({ entry, advice = entry }) => advice !== entry)
+      : isGuess
       ? "The verdict depends on what an error undid"
       : `The history is invalid unless it is read with ${flags}`,
     [
@@ -56,6 +59,9 @@ export function ambiguousResult(
         : [`${otherwise} it is invalid: ${violation}`],
     ].join(" "),
   );
+  return isGuess || needsDatabase(ambiguities, mapping)
+    ? question
+    : { ...question, suggestions: ambiguities.map(({ entry }) => entry) };
 }
 
 /** Adds a note to a valid verdict that rests on assumed meanings of errors. */

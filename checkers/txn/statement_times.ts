@@ -11,6 +11,7 @@ import { plain, say, token } from "../findings/sentence.ts";
 import { nameOf } from "../findings/words.ts";
 import { type Op, who } from "../history.ts";
 import { type ModelCheck } from "./each_model.ts";
+import { type CanBeInitial } from "./register/versions.ts";
 import { elleFields } from "./result.ts";
 import { type Transactions } from "./transactions.ts";
 
@@ -31,7 +32,9 @@ export interface TimedAccess {
   readonly offset: number;
 }
 
-type Invocation = Op & { readonly [TIMED_ACCESSES]?: readonly TimedAccess[] };
+export type TimedInvocation = Op & {
+  readonly [TIMED_ACCESSES]?: readonly TimedAccess[];
+};
 
 interface Access extends TimedAccess {
   readonly invocation: Op;
@@ -42,7 +45,7 @@ interface Access extends TimedAccess {
 interface Reads {
   readonly valuesIn: (result: unknown) => readonly unknown[];
   /** A test for the values that need no write. */
-  readonly canBeInitial: (value: unknown) => boolean;
+  readonly canBeInitial: CanBeInitial;
 }
 
 const TYPE = "premature-read";
@@ -67,7 +70,7 @@ export function withStatementTimes(
 }
 
 function* accessesOf(
-  invocations: readonly Invocation[],
+  invocations: readonly TimedInvocation[],
   isRead: boolean,
 ): Generator<Access> {
   for (const invocation of invocations) {
@@ -93,7 +96,7 @@ function findPrematureReads(
     for (const value of valuesIn(read.value)) {
       const write = firstWrites.get(canonicalJson([read.key, value]));
       if (write === undefined || write.time <= read.time) continue;
-      if (!canBeInitial(value)) {
+      if (!canBeInitial(value, read.key)) {
         anomalies.add(TYPE, () => instanceOf(read, write));
       }
     }

@@ -8,7 +8,10 @@ import { MAX_DEPTH, NestingError, parseJson } from "@glomers/common";
 import { endOfString, refuseDuplicateKeys } from "../json/duplicate_keys.ts";
 
 /** An opening quote, a word, punctuation, or a run of other characters. */
-const TOKEN = /set\(\)|[A-Za-z]\w*|['"()[\]{}:,]|[^'"A-Za-z()[\]{}:,]+/y;
+const TOKEN =
+  /set\(\)|Decimal\('[^']*'\)|[A-Za-z]\w*|['"()[\]{}:,]|[^'"A-Za-z()[\]{}:,]+/y;
+
+const DECIMAL = /^Decimal\('([-+.\dE]+)'\)$/;
 
 const WORDS: ReadonlyMap<string, string> = new Map([
   ["None", "null"],
@@ -34,7 +37,7 @@ interface OpenCollection {
 
 /**
  * Parses a Python literal. Lists, tuples and sets become arrays, and dicts
- * become objects.
+ * become objects. A `Decimal` becomes text, which keeps all of its digits.
  *
  * @throws {SyntaxError} if the text is not a literal, or is nested too deeply
  * @throws {HistoryError} if a dict has two values for one key
@@ -46,6 +49,11 @@ export function parsePython(text: string, line: number): unknown {
   return value;
 }
 
+/** Returns the digits of `Decimal('1.50')`, and any other value as it is. */
+export function withoutDecimal(value: unknown): unknown {
+  return typeof value === "string" ? DECIMAL.exec(value)?.[1] ?? value : value;
+}
+
 function toJson(text: string): string {
   const json: string[] = [];
   const open: OpenCollection[] = [];
@@ -55,6 +63,8 @@ function toJson(text: string): string {
     const closing = CLOSING.get(token);
     if (token.startsWith("'") || token.startsWith('"')) {
       json.push(stringToJson(token));
+    } else if (DECIMAL.test(token)) {
+      json.push(`"${withoutDecimal(token)}"`);
     } else if (closing !== undefined) {
       if (open.length === MAX_DEPTH) throw new NestingError();
       open.push({ start: json.length, closing });

@@ -193,7 +193,8 @@ export class Pairing {
     line: number,
   ): void {
     if (parts.type === undefined && !parts.signals?.length) {
-      throw unclassifiable(parts, line);
+      const isStatement = this.#mapping.transactionField !== undefined;
+      throw unclassifiable(parts, line, isStatement);
     }
     const process = recorded ?? this.#matchingProcess(parts, line);
     const position = this.#open.get(process);

@@ -65,6 +65,29 @@ export function isAbort(
     );
 }
 
+/** Returns `info` unless all of the statements plainly took effect, or none did. */
+export function plainOutcomeOf(
+  rows: readonly Statement[],
+): "ok" | "fail" | "info" {
+  const last = rows[rows.length - 1];
+  if (last.kind === "rollback" || isAbort(last)) return "fail";
+  const isComplete = last.kind === "commit" || rows[0].kind !== "begin";
+  const isIntact = rows.every(({ outcome, kind }) =>
+    outcome === "ok" && kind !== "undo"
+  );
+  return isComplete && isIntact ? "ok" : "info";
+}
+
+/** Returns the time at which a statement's transaction began. */
+export const transactionStart = ({ transaction }: Statement): number =>
+  transaction[0].start;
+
+/** Returns the time by which a statement's transaction had ended. */
+export function transactionEnd({ transaction }: Statement): number {
+  const last = transaction[transaction.length - 1];
+  return last.outcome === "info" ? Infinity : last.end;
+}
+
 /** Checks for an error that undoes its transaction under any settings. */
 export function isCertainAbort({ response }: Statement): boolean {
   return response?.sqlError?.undoes === "transaction" &&
@@ -83,20 +106,35 @@ export function pendingAbort(
   );
 }
 
+/** Checks for a session with autocommit off, as is usual in JDBC and DB-API. */
+export function commitsWithoutBegin(session: readonly Statement[]): boolean {
+  return session.some(isEnding) &&
+    !session.some((row) => row.kind === "begin" || autocommitIn(row));
+}
+
+/** Returns whether a statement turns autocommit on or off, if it does either. */
+function autocommitIn(row: Statement): "on" | "off" | undefined {
+  if (row.kind !== "setting") return undefined;
+  const text = fold([row.f, row.request.key, row.request.value].join(""));
+  const [, name, on] = AUTOCOMMIT_SETTING.exec(text) ?? [];
+  if (name === undefined) return undefined;
+  return (name === "autocommit") === Boolean(on) ? "on" : "off";
+}
+
+/** @param beginsImplicitly whether autocommit is off at first */
 export function groupSession(
   session: readonly Statement[],
   field: string,
+  beginsImplicitly: boolean,
 ): StatementGroup[] {
   const groups: StatementGroup[] = [];
   const unfinished = new Set<string>();
   const hasEndings = session.some(isEnding);
-  let beginsImplicitly = false;
   for (const row of session) {
     checkpoint();
     if (row.kind === "setting") {
-      const text = fold([row.f, row.request.key, row.request.value].join(""));
-      const [, name, on] = AUTOCOMMIT_SETTING.exec(text) ?? [];
-      if (name) beginsImplicitly = name === "autocommit" ? !on : Boolean(on);
+      const autocommit = autocommitIn(row);
+      if (autocommit) beginsImplicitly = autocommit === "off";
       if (row.outcome === "ok") continue;
     }
     const id = idOf(row, field);

@@ -1,15 +1,18 @@
 /**
- * Rejects a statement log in which a column that the verdict needs has no role.
+ * Finds the columns of a statement log that have no role, and rejects the log if
+ * the verdict needs one of them.
  *
  * @module
  */
 import { sameJson } from "@glomers/common";
-import { reportRoleOfName } from "../../formats/field_names.ts";
+import { hintOf, reportRoleOfName } from "../../formats/field_names.ts";
+import { COMMAND_TAG } from "../../observations/reports.ts";
 import { unknownField } from "../advice.ts";
-import { MappingError } from "../mapping.ts";
-import { isNothing } from "../values.ts";
-import { fieldOf, type RecordParts } from "./parts.ts";
+import { type Mapping, MappingError } from "../mapping.ts";
+import { isBlank, isCollection, isNothing, looseText } from "../values.ts";
+import { fieldOf, type RecordParts, unusedOf } from "./parts.ts";
 import { accessesData, type Statement } from "./sql_words.ts";
+import { isSqlText } from "./sql_text.ts";
 import { unusedFields } from "./suggestions.ts";
 import { errorsIn, textsOf } from "../database_meanings.ts";
 
@@ -20,6 +23,53 @@ const FIRST_WORD = /^(begin|start|select|insert|update|upsert)\b/i;
 
 export const filledFields = (parts: RecordParts): string[] =>
   unusedFields(parts, (cell) => !isNothing(cell));
+
+/** A cell that may say more about a statement than was read from it. */
+export type SpareCell = readonly [field: string, cell: unknown];
+
+/**
+ * Returns a function that lists the unread cells of a statement. It omits the
+ * columns that only describe where or how statements ran, such as those that a
+ * BEGIN or a COMMIT fills.
+ */
+export function spareCellsIn(
+  all: readonly Statement[],
+  mapping: Mapping,
+): (row: Statement) => SpareCell[] {
+  const general = generalFields(all);
+  const isSpare = ({ kind }: Statement, [field, cell]: SpareCell): boolean => {
+    // The column of counts may also hold the rows of RETURNING.
+    if (reportRoleOfName(field)) return kind === "write" && isCollection(cell);
+    if (isSqlText(cell)) return true;
+    return !general.has(field) && mapping.roleOf(field) === undefined &&
+      !["descriptive", "table"].includes(hintOf(field) ?? "") &&
+      !COMMAND_TAG.test(looseText(cell));
+  };
+  return (row) => {
+    const { kind, request, response = request, value } = row;
+    const cells: SpareCell[] = Object.entries(unusedOf(request, response) ?? {})
+      .filter((cell) => isSpare(row, cell));
+    for (const role of ["input", "from", "to"] as const) {
+      cells.push([fieldOf(request, role), request[role]]);
+    }
+    if (kind === "write" && isCollection(response.output)) {
+      cells.push([fieldOf(response, "output"), response.output]);
+    }
+    return cells.filter(([, cell]) =>
+      !isBlank(cell) && cell !== value && cell !== request.key &&
+      !(Array.isArray(cell) && cell.length === 0)
+    );
+  };
+}
+
+/** Returns the unused columns that a BEGIN or a COMMIT fills, which hold no values. */
+function generalFields(all: readonly Statement[]): Set<string> {
+  return new Set(
+    all.values().filter((row) => !accessesData(row)).flatMap((
+      { request, response = request },
+    ) => filledFields(response)),
+  );
+}
 
 /** Asks for a statement's own columns before any other could be taken for a time. */
 export function requireColumns(parts: RecordParts, line: number): void {
@@ -51,15 +101,22 @@ export function requireValues(all: readonly Statement[]): void {
   );
   const writes = keyed.filter(({ f }) => WRITE.test(f));
   const reads = keyed.filter(({ kind }) => kind === "read");
+  const renamed = writes.find(({ value, request }) =>
+    isNothing(value) && !isNothing(request.to)
+  );
+  if (renamed !== undefined) {
+    const field = fieldOf(renamed.request, "to");
+    throw new MappingError(
+      `the ${renamed.f} has no value`,
+      renamed.line,
+      [`value=${field}`],
+      `If "${field}" holds it`,
+    );
+  }
   for (const [rows, role] of [[writes, "value"], [reads, "output"]] as const) {
     if (rows.some((row) => !isNothing(row.value))) continue;
     if (role === "output" && rows.every(({ count }) => count === 0)) continue;
-    // A column that a BEGIN or a COMMIT fills holds no values.
-    const others = new Set(
-      all.filter((row) => !accessesData(row)).flatMap((
-        { request, response = request },
-      ) => filledFields(response)),
-    );
+    const others = generalFields(all);
     for (const { f, line, request, response = request } of rows) {
       const problem = `no ${f} has a value`;
       if (!isNothing(request.input) && !sameJson(request.input, request.key)) {

@@ -12,9 +12,16 @@ import {
 } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
 import { type Mapping } from "../mapping.ts";
-import { isBlank, isCollection, isScalar, looseText } from "../values.ts";
+import {
+  isBlank,
+  isCollection,
+  isScalar,
+  looseText,
+  numberText,
+} from "../values.ts";
 import { isErrorCell } from "./sql_columns.ts";
 import { hasParameter, ROWS_FIELD } from "./sql_results.ts";
+import { isSqlText } from "./sql_text.ts";
 import { CODE_FIELD } from "./sql_words.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 
@@ -30,7 +37,7 @@ const leavesOf = (cell: unknown): string[] =>
     ? Object.values(cell).flatMap(leavesOf)
     : isBlank(cell)
     ? []
-    : [looseText(cell), ...looseText(cell).match(/(?<=[(['" ])[\w-]+/g) ?? []];
+    : [numberText(cell), ...looseText(cell).match(/(?<=[(['" ])[\w-]+/g) ?? []];
 
 /** Returns the `--map` entries that a log of statements seems to lack, or none for another file. */
 export function proposeEntries(
@@ -57,6 +64,7 @@ export function proposeEntries(
     accesses.length + matching(verb, CONTROL).length < records.length / 2
   ) return [];
 
+  const isRead = new Set(reads);
   const roleOf = (name: string): string | undefined =>
     mapping.roleOf(name) ?? roleOfName(name) ?? reportRoleOfName(name);
   const cells = (rows: readonly EventFields[], name: string): unknown[] =>
@@ -64,7 +72,8 @@ export function proposeEntries(
   const distinct = (rows: readonly EventFields[], name: string): number =>
     new Set(cells(rows, name).map(looseText)).size;
   const isOnlyData = (name: string): boolean =>
-    cells(controls, name).flatMap(leavesOf).length === 0;
+    cells(controls, name).flatMap(leavesOf).length === 0 &&
+    !cells(reads, name).some(isSqlText);
   const free = new Set(
     columns.filter((name) =>
       roleOf(name) === undefined && !CODE_FIELD.test(fold(name))
@@ -132,19 +141,22 @@ export function proposeEntries(
     entries.push(`ignore=${name}`);
     columns.splice(columns.indexOf(name), 1);
   }
-  /** Counts the values of one column that a read of their key has in another. */
+  /** Counts the values of one column that a later read of their key has in another. */
   function echoes(written: string, returned: string): number {
-    const versions = (
-      rows: readonly EventFields[],
-      name: string,
-    ): Set<string> =>
-      new Set(
-        rows.flatMap((row) =>
-          leavesOf(row[name]).map((leaf) => `${looseText(row[key])} ${leaf}`)
-        ),
-      );
-    return versions(writes, written).intersection(versions(reads, returned))
-      .size;
+    const versionsIn = (row: EventFields, name: string): string[] =>
+      leavesOf(row[name]).map((leaf) => `${looseText(row[key])} ${leaf}`);
+    // A condition has values that were read first, as with optimistic locking.
+    const [stored, seen] = [new Set<string>(), new Set<string>()];
+    for (const row of accesses) {
+      if (isRead.has(row)) {
+        for (const version of versionsIn(row, returned)) seen.add(version);
+      } else {
+        for (const version of versionsIn(row, written)) {
+          if (!seen.has(version)) stored.add(version);
+        }
+      }
+    }
+    return stored.intersection(seen).size;
   }
   const isCount = (name: string): boolean =>
     /^(n|rc|cnt)$|row|count|affect|chang/i.test(name) &&
@@ -158,7 +170,7 @@ export function proposeEntries(
       isScalar(cell) && !/^(insert|update) /i.test(looseText(cell))
     );
   const isReadBack = (name: string): boolean =>
-    columns.some((other) => echoes(name, other) > 0);
+    columns.some((other) => echoes(name, other) > 0 && isOnlyData(other));
   const value = assign(
     ["value"],
     writes,

@@ -6,7 +6,12 @@
 import { HistoryError } from "../../formats/format.ts";
 import { type Records } from "../../formats/read.ts";
 import { type Reading, ReadingsError } from "../advice.ts";
-import { type Mapping, MappingError } from "../mapping.ts";
+import {
+  asFlags,
+  type Mapping,
+  MappingError,
+  UnmappedError,
+} from "../mapping.ts";
 import { proposeEntries } from "./sql_proposal.ts";
 import { type Statement } from "./sql_words.ts";
 
@@ -59,13 +64,22 @@ export function testedProposal(
   if (
     remaining && !remaining.needsMapping && remaining.fault === original?.fault
   ) return undefined;
-  return new MappingError(
-    "the records are SQL statements, but not all of their columns are recognized",
-    original?.line,
-    entries,
-    "If this reading is right",
-    remaining && `(this problem then remains: ${remaining.message})`,
-  );
+  const problem =
+    "the records are SQL statements, but not all of their columns are recognized";
+  if (remaining === undefined) {
+    const condition = "If this reading is right";
+    return new MappingError(problem, original?.line, entries, condition);
+  }
+  // The entries alone would be refused again, so they are no command of their own.
+  return remaining.needsMapping
+    ? new UnmappedError(
+      `${remaining.fault}. Also add ${asFlags(...entries)}, because ${problem}`,
+      remaining.line,
+    )
+    : new HistoryError(
+      `if the columns are read as ${entries.join(", ")}, ${remaining.fault}`,
+      remaining.line,
+    );
 }
 
 /** Returns the entries that resolve an error, if the log shows which they are. */
@@ -87,8 +101,5 @@ function answerTo(
   });
   if (fitting.length === 1) return fitting[0];
   // Without its durations, a log is checked without real time, which a note says.
-  const duration = readings.flat().find((entry) =>
-    entry.startsWith("duration=")
-  );
-  return duration ? [duration.replace("duration", "ignore")] : [];
+  return error.fallback;
 }

@@ -6,7 +6,8 @@
  * @module
  */
 // cspell:ignore recordset
-import { parsePython } from "../../formats/csv/python.ts";
+import { parseJson } from "@glomers/common";
+import { parsePython, withoutDecimal } from "../../formats/csv/python.ts";
 import { fold, nameInPath } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
 import {
@@ -17,13 +18,19 @@ import {
 } from "../../observations/reports.ts";
 import { ReadingsError } from "../advice.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { type Mapping, MappingError, UnmappedError } from "../mapping.ts";
+import {
+  ANY_WORD,
+  type Mapping,
+  MappingError,
+  UnmappedError,
+} from "../mapping.ts";
 import {
   isBlank,
   isCollection,
   isNothing,
   isZeroValue,
   looseText,
+  numberText,
 } from "../values.ts";
 import { fieldOf, unusedOf } from "./parts.ts";
 import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
@@ -36,10 +43,12 @@ const PRINTED_ROW = /^(\w*\(|[[{<])/;
 /** The counts with which drivers say that they do not know. */
 const NO_COUNT = /^(-1|-|n\/?a|nan|none|null|undefined)$/i;
 
+const DECIMAL = /^-?(0|[1-9]\d*)(\.\d+)?$/;
+
 type Layout = "value" | "row" | "rows";
 type Row = [column: string, cell: unknown][];
 
-/** The cell that holds the result of a read. */
+/** The cell that holds the result of a read, or of a write with RETURNING. */
 interface Result {
   readonly read: Statement;
   readonly field: string;
@@ -58,7 +67,9 @@ export function readResults(all: readonly Statement[], context: Context): void {
   const writes = all.filter(({ kind }) => kind === "write");
   for (const write of writes) {
     const { request, response } = write;
-    write.value = request.value ?? request.input ?? response?.value ?? null;
+    write.value = withoutDecimal(
+      request.value ?? request.input ?? response?.value ?? null,
+    );
   }
   readCounts(all.filter(isSuccessfulAccess), context);
   const reads = all.filter(({ kind, request }) =>
@@ -67,6 +78,9 @@ export function readResults(all: readonly Statement[], context: Context): void {
   const results = resultsOf(reads, context);
   const written = new WrittenValues(writes);
   refuseParameters(writes, reads);
+  if (context.mapping.meaningOf(ANY_WORD, "result") === "stored") {
+    results.push(...writes.flatMap((write) => returnedBy(write) ?? []));
+  }
   const layoutOf = written.areCollections
     ? layoutByValues(results, written)
     : layoutByShape;
@@ -76,7 +90,7 @@ export function readResults(all: readonly Statement[], context: Context): void {
     const cell = read.outcome === "ok" ? parsed(result, written) : result.cell;
     const layout = read.outcome === "ok" ? layoutOf(cell) : "value";
     if (layout === "value") {
-      read.value = cell;
+      read.value = written.asWritten(cell, context.log);
       continue;
     }
     const found = rowsIn(cell, layout);
@@ -84,6 +98,11 @@ export function readResults(all: readonly Statement[], context: Context): void {
     if (found.length > 0) rows.set(result, found[0]);
   }
   readRows(rows, written, context);
+  for (const { cells } of writes) {
+    if (cells?.previous === undefined) continue;
+    const value = written.asWritten(cells.previous.value, context.log);
+    cells.previous = { ...cells.previous, value };
+  }
 }
 
 /** Checks whether a cell is a list of bound parameters that includes the key. */
@@ -137,6 +156,11 @@ function readCounts(
     const fields = isReply ? { ...unused, [output]: response?.output } : unused;
     const cells = cellsIn(fields, mapping);
     row.count = cells.rows && countOf(cells.rows, row);
+    // Python's sqlite3 counts the rows of RETURNING only once they are fetched.
+    if (row.count === 0 && kind === "write" && hasReturnedRow(row)) {
+      row.count = 1;
+      cells.rows = { ...cells.rows!, value: 1 };
+    }
     for (const field in row.count === undefined ? fields : undefined) {
       const cell = { field, value: fields?.[field], isMapped: false };
       const isCount = isTag(cell.value) ||
@@ -147,8 +171,33 @@ function readCounts(
       row.count = countIn(cell);
       break;
     }
+    // An UPDATE that found no row can only have logged the value that it expected.
+    if (row.count === 0 && /^(update|delete)$/i.test(row.f) && cells.previous) {
+      cells.previous = { ...cells.previous, value: null };
+    }
     if (kind === "write") row.cells = cells;
   }
+}
+
+/** Returns the result of a write with RETURNING, if it has one. */
+function returnedBy(write: Statement): Result | undefined {
+  const { response = {}, outcome } = write;
+  if (outcome !== "ok") return undefined;
+  const { unused = {}, output } = response;
+  const field = Object.keys(unused).find((name) =>
+    holdsRows(name, unused[name])
+  );
+  const cell = field === undefined ? output : unused[field];
+  if (isBlank(cell) || isTag(cell) || isCollection(cell) && isZeroValue(cell)) {
+    return undefined;
+  }
+  return { read: write, field: field ?? fieldOf(response, "output"), cell };
+}
+
+/** Checks for a list of rows, which cannot be a count or an acknowledgment. */
+function hasReturnedRow(write: Statement): boolean {
+  const cell = returnedBy(write)?.cell;
+  return Array.isArray(cell) && cell.every(isCollection);
 }
 
 const isTag = (cell: unknown): boolean =>
@@ -210,6 +259,13 @@ function resultsOf(
   }));
 }
 
+/** Returns the type of a statement's value. A number of any size is a number. */
+function typeOf({ value }: Statement): string {
+  return typeof value === "string" || typeof value === "boolean"
+    ? typeof value
+    : "number";
+}
+
 /** The values of a log's writes, by which a result is recognized. */
 class WrittenValues {
   /** Whether a value itself may be a list or an object. */
@@ -217,6 +273,7 @@ class WrittenValues {
   readonly #areAppended: boolean;
   #resembleRows: boolean | undefined;
   #byText: Map<string, unknown> | undefined;
+  #types: Set<string> | undefined;
 
   constructor(private readonly writes: readonly Statement[]) {
     this.#areAppended = writes.some(({ f }) => APPEND.test(f));
@@ -228,14 +285,36 @@ class WrittenValues {
   find(cell: unknown): unknown {
     if (isNothing(cell)) return undefined;
     this.#byText ??= new Map(
-      this.writes.map(({ value }) => [looseText(value), value]),
+      this.writes.map(({ value }) => [numberText(value), value]),
     );
     if (!this.#areAppended) {
-      return this.#byText.get(looseText(cell)) ?? undefined;
+      return this.#byText.get(numberText(cell)) ?? undefined;
     }
-    return Array.isArray(cell) && this.#byText.has(looseText(cell.at(-1)))
+    return Array.isArray(cell) && this.#byText.has(numberText(cell.at(-1)))
       ? cell
       : undefined;
+  }
+
+  /**
+   * Returns a result in the type of the written values. Drivers return a BIGINT
+   * or a NUMERIC as text, and a boolean as a number.
+   */
+  asWritten(cell: unknown, log: Assumptions): unknown {
+    if (isNothing(cell) || isCollection(cell)) return cell;
+    this.#types ??= new Set(
+      this.writes.values().filter(({ value }) => value !== null).map(typeOf),
+    );
+    // With several types, the type of a result may identify its write.
+    if (this.#types.size !== 1) return cell;
+    const text = numberText(cell);
+    const isNumber = this.#types.has("number") && DECIMAL.test(text);
+    const isBoolean = this.#types.has("boolean") && /^[01]$/.test(text);
+    const value = this.find(cell) ??
+      (isNumber ? parseJson(text) : isBoolean ? text === "1" : cell);
+    if (typeof value !== typeof cell) {
+      log.apply("results", "A result is read in the type that was written.");
+    }
+    return value;
   }
 
   readonly has = (cell: unknown): boolean => this.find(cell) !== undefined;
@@ -264,7 +343,8 @@ function parsed(
     throw new HistoryError(
       `${
         show(cell)
-      } in "${field}" is neither a written value nor a row in JSON or as a Python literal`,
+      } in "${field}" is neither a written value nor a row in JSON or as a Python literal. ` +
+        "In Python, log it with json.dumps(rows, default=str)",
       read.responseLine,
     );
   }
@@ -347,7 +427,6 @@ function readRows(
       "results",
       `A row in "${field}" is read as the value that it holds.`,
     );
-    // Some drivers return a BIGINT as text.
-    read.value = written.find(cell) ?? cell;
+    read.value = written.asWritten(cell, log);
   }
 }

@@ -14,6 +14,9 @@ const SQL_TEXT = /"(INSERT INTO|DELETE FROM|UPDATE \S+ SET|SELECT \S+ FROM) /i;
 /** The number of records that are searched. */
 const SAMPLE_SIZE = 20;
 
+export const isSqlText = (cell: unknown): boolean =>
+  typeof cell === "string" && SQL_TEXT.test(`"${cell}`);
+
 export function sqlTextError(
   { records, lines }: Records,
   map: readonly string[],

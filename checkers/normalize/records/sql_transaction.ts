@@ -15,11 +15,7 @@ import { asFlags } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { isListOfSteps } from "./pairing.ts";
 import { type RecordParts } from "./parts.ts";
-import {
-  completionOf,
-  invocationOf,
-  type RecordedOperation,
-} from "./recording.ts";
+import { type RecordedOperation } from "./recording.ts";
 import { isAbort, isEnding } from "./sessions.ts";
 import {
   type Commits,
@@ -45,10 +41,10 @@ export interface SqlTransaction extends RecordedOperation {
 export function transactionOf(
   rows: readonly Statement[],
   implied: "fail" | "info" | undefined,
-  { log, commits, times, reports, surplus }: {
+  { log, commits, hasRealTime, reports, surplus }: {
     log: Assumptions;
     commits: Commits;
-    times: Float64Array | undefined;
+    hasRealTime: boolean;
     reports: ReadonlyMap<Statement, Report>;
     surplus: ReadonlyMap<Statement, Report>;
   },
@@ -101,7 +97,9 @@ export function transactionOf(
     response: last.response && closing,
     line,
     responseLine: line,
-    accesses: times && timedAccesses(rows, new Set(statements), times),
+    accesses: hasRealTime
+      ? timedAccesses(rows, new Set(statements))
+      : undefined,
     reports: [
       ...rows.flatMap((row) => surplus.get(row) ?? []),
       ...placeReports(lasting, new Set(statements), reports, stepsOf),
@@ -109,22 +107,19 @@ export function transactionOf(
   };
 }
 
-/** @param times the time of each event, by its ID */
 function timedAccesses(
   rows: readonly Statement[],
   effective: ReadonlySet<Statement>,
-  times: Float64Array,
 ): TimedAccess[] {
-  const start = times[invocationOf(rows[0].position)];
   return rows.filter(accessesData).flatMap((row) => {
-    const { f, position, outcome, request, response } = row;
+    const { f, start, end, outcome, request, response } = row;
     if (isNothing(request.key) && !effective.has(row)) return [];
     return stepsOf(row, response).filter(Array.isArray).flatMap(
       ([name, key = null, value = null]) => {
         const isRead = name === "r";
         if (isRead && outcome !== "ok") return [];
-        const event = isRead ? completionOf(position) : invocationOf(position);
-        return { f, isRead, key, value, offset: times[event] - start };
+        const offset = (isRead ? end : start) - rows[0].start;
+        return { f, isRead, key, value, offset };
       },
     );
   });
@@ -249,8 +244,7 @@ function stepsOf(row: Statement, response?: RecordParts): readonly unknown[] {
   const isRead = row.kind === "read";
   const f = isRead ? "r" : row.f.replace(/^(upsert|replace|merge)$/i, "w");
   if (!isNothing(request.key)) {
-    const sent = isRead ? null : request.value ?? request.input ?? null;
-    return [[f, request.key, response ? row.value : sent]];
+    return [[f, request.key, isRead && !response ? null : row.value]];
   }
   const argument = request.value ?? request.input;
   const result = response?.output ?? response?.value;

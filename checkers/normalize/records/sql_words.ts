@@ -54,7 +54,15 @@ export interface Statement extends RecordedOperation {
   count: number | undefined;
   /** The fields in which a successful write reports what it found. */
   cells: Cells | undefined;
+  /** The time of the request, in ns. `statements.ts` sets these three. */
+  start: number;
+  /** The time of the reply, or infinity if there is none. */
+  end: number;
+  /** The statements of its transaction, including itself. */
+  transaction: readonly Statement[];
 }
+
+const UNGROUPED: readonly Statement[] = [];
 
 export function parseStatement(
   row: RecordedOperation,
@@ -82,6 +90,9 @@ export function parseStatement(
     value: null,
     count: undefined,
     cells: undefined,
+    start: Infinity,
+    end: Infinity,
+    transaction: UNGROUPED,
   };
 }
 

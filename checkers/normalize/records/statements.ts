@@ -23,6 +23,7 @@ import {
   type RecordedOperation,
 } from "./recording.ts";
 import {
+  commitsWithoutBegin,
   groupSession,
   idOf,
   isAbort,
@@ -66,6 +67,9 @@ interface Statements extends Ordered {
 
 const AUTOCOMMIT =
   "A statement outside a transaction is read as a transaction of its own.";
+const NO_BEGIN = "A session that commits without BEGIN is read as having " +
+  "autocommit off, so each of its transactions starts with the first " +
+  "statement after the previous one.";
 const NO_ENDING = "A transaction with neither a commit nor a rollback is " +
   "indeterminate, so its reads are not checked. For autocommit, leave the " +
   "transaction ID empty.";
@@ -133,6 +137,7 @@ export function groupStatements(
     )
     .map(operationOf)
     .map((position) => parseStatement(operations[position], position, mapping));
+  setTimes(all, statements);
   readResults(all, {
     mapping,
     log,
@@ -175,6 +180,22 @@ export function groupStatements(
   };
 }
 
+function setTimes(
+  all: readonly Statement[],
+  { operations, timeline }: Ordered,
+): void {
+  const times = new Float64Array(invocationOf(operations.length)).fill(
+    Infinity,
+  );
+  for (const [i, event] of timeline.events.entries()) {
+    times[event] = timeline.times[i];
+  }
+  for (const row of all) {
+    row.start = times[invocationOf(row.position)];
+    row.end = times[completionOf(row.position)];
+  }
+}
+
 /** Checks that neither a statement nor an unused field suggests transactions. */
 const isOnlyAutocommit = (all: readonly Statement[]): boolean =>
   all.every((row) =>
@@ -204,22 +225,23 @@ function noteDoubtfulBegin(
 /** Returns the transactions by their first statements. */
 function readTransactions(
   all: readonly Statement[],
-  { hasProcesses, hasRealTime, mapping, timeline, operations }: Statements,
+  { hasProcesses, hasRealTime, mapping }: Statements,
   field: string,
   log: Assumptions,
 ): Map<Statement, SqlTransaction> {
   const lacksId = (row: Statement): boolean => idOf(row, field) === "";
   const hasBegins = all.some(({ kind }) => kind === "begin");
   const logsCommits = all.some(({ kind }) => kind === "commit");
-  if (!hasProcesses || !hasBegins || !logsCommits) {
-    const unplaced = all.every(lacksId) && !isOnlyAutocommit(all)
+  const lacksIds = all.every(lacksId);
+  if (!hasProcesses || !logsCommits) {
+    const unplaced = lacksIds && !isOnlyAutocommit(all)
       ? all[0]
       : all.find((row) => row.kind === "begin" && lacksId(row));
     if (unplaced !== undefined) {
       throw new HistoryError(
         `the statement has no transaction ID in "${field}"` +
           (hasProcesses
-            ? ", which a log needs unless it has both BEGIN and COMMIT statements"
+            ? ", which a log needs unless it records each COMMIT"
             : ". To group by BEGIN and COMMIT instead, name the column of sessions with --map process=FIELD"),
         unplaced.line,
       );
@@ -228,11 +250,15 @@ function readTransactions(
   const sessions = Map.groupBy(
     all,
     (row) => hasProcesses ? row.process : idOf(row, field),
-  )
-    .values().map((rows) => groupSession(rows, field)).toArray();
-  noteDoubtfulBegin(sessions.flat(), log);
+  ).values().map((rows) => {
+    const omitsBegins = lacksIds && commitsWithoutBegin(rows);
+    if (omitsBegins) log.applyWithWarning("pairing", NO_BEGIN, rows[0].line);
+    return groupSession(rows, field, omitsBegins);
+  }).toArray();
+  const allGroups = sessions.flat();
+  noteDoubtfulBegin(allGroups, log);
   const alwaysBegins = hasBegins &&
-    sessions.flat().every(({ rows, isBegun, isRemainder }) =>
+    allGroups.every(({ rows, isBegun, isRemainder }) =>
       isBegun || isRemainder || !rows.some(isEnding) || !rows.some(accessesData)
     );
   const resumesAutocommit = statedMeaning(
@@ -251,28 +277,20 @@ function readTransactions(
   const acceptsUnfinished =
     statedMeaning(mapping, "transaction", "unfinished", ["info"]) === "info";
 
-  const times = new Float64Array(invocationOf(operations.length)).fill(
-    Infinity,
-  );
-  for (const [i, event] of timeline.events.entries()) {
-    times[event] = timeline.times[i];
+  for (const group of allGroups) {
+    const isAlone = isAutocommit(group);
+    for (const row of group.rows) {
+      row.transaction = isAlone ? [row] : group.rows;
+    }
   }
   const reading = {
     log,
     commits: new Commits(mapping.database),
-    times: hasRealTime ? times : undefined,
+    hasRealTime,
     reports: statementReports(all),
     surplus: surplusReports(all, log),
   };
-  settleRowCounts({
-    transactions: sessions.flat().flatMap((group) =>
-      isAutocommit(group) ? group.rows.map((row) => [row]) : [group.rows]
-    ),
-    reports: reading.reports,
-    times,
-    mapping,
-    log,
-  });
+  settleRowCounts({ all, reports: reading.reports, mapping, log });
   const transactions = new Map<Statement, SqlTransaction>();
   const unplaced: Statement[] = [];
   for (const groups of sessions) {

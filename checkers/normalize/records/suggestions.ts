@@ -63,8 +63,16 @@ export function missingField(
   return new ReadingsError(problem, line, readings);
 }
 
-/** Returns the error for a record that is neither an event nor an operation. */
-export function unclassifiable(parts: RecordParts, line: number): HistoryError {
+/**
+ * Returns the error for a record that is neither an event nor an operation.
+ *
+ * @param isStatement whether it is a SQL statement, which needs no interval
+ */
+export function unclassifiable(
+  parts: RecordParts,
+  line: number,
+  isStatement = false,
+): HistoryError {
   const types = unusedFields(
     parts,
     (value) => typeof value === "string" || typeof value === "boolean",
@@ -74,10 +82,13 @@ export function unclassifiable(parts: RecordParts, line: number): HistoryError {
   // In Porcupine's event format, the boolean field `Kind` is the event type,
   // although its name suggests a function.
   if (typeof parts.f === "boolean") types.push(fieldOf(parts, "f"));
-  return new ReadingsError(UNCLASSIFIABLE, line, [
+  const readings = [
     ...types.map((name) => [`type=${name}`]),
     ...intervalsOf(parts),
-  ]);
+  ];
+  const durations = unusedFields(parts, isTimeLike).filter(isDuration);
+  const fallback = isStatement ? durations.map((name) => `ignore=${name}`) : [];
+  return new ReadingsError(UNCLASSIFIABLE, line, readings, false, fallback);
 }
 
 /** Returns an error if unrecognized fields could hold a start and an end. */

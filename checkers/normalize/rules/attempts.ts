@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { canonicalJson, sameJson } from "@glomers/common";
+import { sameJson } from "@glomers/common";
 import { type Assume, type Rule, type RuleContext } from "../operation.ts";
 import { completionOf, invocationOf } from "../records/recording.ts";
+import { identityOf } from "../values.ts";
 import { possibleCommits, stepsIn, type TransactionStep } from "./steps.ts";
 
 /** A value that a failed transaction wrote to a key. */
@@ -20,13 +21,6 @@ interface FailedWrite {
 
 /** Failed writes by the identities of their key and value. */
 type FailedWrites = Map<unknown, Map<unknown, FailedWrite>>;
-
-/** Returns a key for a `Map`. Numbers and most strings need no serialization. */
-function identityOf(value: unknown): unknown {
-  const needsJson = typeof value === "object" ||
-    typeof value === "string" && value.startsWith("#");
-  return needsJson ? `#${canonicalJson(value)}` : value;
-}
 
 function find(
   writes: FailedWrites,
@@ -135,13 +129,15 @@ function markEarlyReads(writes: FailedWrites, context: RuleContext): void {
           continue;
         }
         write.isReadEarly = true;
+        if (precedes(position, write.first)) continue;
         line ??= operations[position].responseLine;
       }
     }
   }
   if (line === undefined) return;
   context.log.observe(
-    `The transaction on line ${line} read a value of a failed transaction ` +
-      "before its retry began, which indicates an aborted read (G1a).",
+    `The transaction on line ${line} read a value that a failed transaction ` +
+      "wrote, before the retry of that write began. Unless the key had that " +
+      "value for another reason, this is an aborted read (G1a).",
   );
 }

@@ -237,8 +237,14 @@ testScripts("rw-register", "client,txn,op,key,value,rows", [
     MYSQL,
   ],
   [
-    "an INSERT of a named database does not overwrite",
+    "the database does not decide whether an INSERT is an upsert",
     "a,1,INSERT,x,1,1 a,,INSERT,x,2,1",
+    /insert.exists=ok/,
+    SQLITE,
+  ],
+  [
+    "an INSERT that can find its row is no upsert",
+    "a,1,INSERT,x,1,1 a,,INSERT,x,2,1 a,,INSERT,x,3,0",
     false,
     SQLITE,
   ],

@@ -101,7 +101,7 @@ Deno.test("a history has the same verdict in every SQL dialect", async () => {
 Deno.test("a log without a COMMIT is refused if a BEGIN lacks its ID", async () => {
   const log = logOf(["a,,BEGIN", "a,1,UPDATE,x,1", "a,1,ABORT"]);
   const { report } = await verdictOn(log, "rw-register", OPTIONS);
-  assert.match(report, /^refused: line 2: .*both BEGIN and COMMIT/);
+  assert.match(report, /^refused: line 2: .*records each COMMIT/);
 });
 
 const cases = [

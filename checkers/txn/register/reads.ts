@@ -87,7 +87,7 @@ class Check {
   }
 
   #checkRead(t: number, m: number): void {
-    const { version, status } = this.txns;
+    const { version, values, key, keys, status } = this.txns;
     const v = version[m];
     const writer = this.versions.writer[v];
     const overwriter = this.versions.overwriter[v];
@@ -101,15 +101,12 @@ class Check {
       this.#report("future-read", t, m, t, "which it wrote only later");
     }
     if (writer === NOBODY && overwriter === NOBODY && aborted === NOBODY) {
-      if (this.versions.canBeInitial(this.txns.values[v])) {
+      if (this.versions.canBeInitial(values[v], keys[key[m]])) {
         this.versions.zeros.add(v);
-      } else {this.#report(
-          "garbage-read",
-          t,
-          m,
-          NOBODY,
-          "which no transaction wrote",
-        );}
+      } else {
+        const why = "which no transaction wrote";
+        this.#report("garbage-read", t, m, NOBODY, why);
+      }
     }
     // A read of the transaction's own write does not depend on any other
     // transaction.

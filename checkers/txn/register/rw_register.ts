@@ -118,9 +118,9 @@ export function checkRwRegister(
       withRows(
         { ...options.rows, mayStartEmpty },
         canBeInitial,
-        (txns, model, recheck) =>
-          proveValid(txns, model, canBeInitial) ??
-            checkModel(txns, model, canBeInitial, recheck),
+        (txns, model, recheck, inserted) =>
+          inserted === undefined && proveValid(txns, model, canBeInitial) ||
+          checkModel(txns, model, canBeInitial, recheck, inserted),
       ),
     ),
   );
@@ -141,7 +141,8 @@ export function searchRwRegister(
     withRows(
       { mayStartEmpty: true },
       isZeroValue,
-      (txns, model, recheck) => checkModel(txns, model, isZeroValue, recheck),
+      (txns, model, recheck, inserted) =>
+        checkModel(txns, model, isZeroValue, recheck, inserted),
     ),
   );
 }
@@ -177,8 +178,10 @@ function checkModel(
   model: string,
   canBeInitial: CanBeInitial,
   recheck?: Recheck,
+  inserted: ReadonlySet<number> = new Set(),
 ) {
-  const checker = new RwRegister(new RegisterVersions(txns, canBeInitial));
+  const versions = new RegisterVersions(txns, canBeInitial);
+  const checker = new RwRegister(versions, inserted);
   const options = { consistencyModels: [model] };
   const analysis = analyzeInTime(checker.found, {
     history: txns.history,
@@ -203,7 +206,11 @@ class RwRegister {
   readonly #dirtyWrites = new EdgeList();
   private readonly txns: Transactions;
 
-  constructor(private readonly versions: RegisterVersions) {
+  /** @param inserted the versions that precede all others of their keys */
+  constructor(
+    private readonly versions: RegisterVersions,
+    private readonly inserted: ReadonlySet<number>,
+  ) {
     this.txns = versions.txns;
     this.#anomalies = new Anomalies(this.txns.history);
   }
@@ -397,6 +404,7 @@ class RwRegister {
     const readers = groups(values.length, this.#reads.version, this.#reads.txn);
     const nilKeys = new IntList();
     const nilTxns = new IntList();
+    const firstReaders = new Map<number, number[]>();
     for (let i = 0; i < this.#reads.length; i++) {
       const v = this.#reads.version.at(i);
       const t = this.#reads.txn.at(i);
@@ -404,6 +412,9 @@ class RwRegister {
         nilKeys.push(this.#reads.key.at(i));
         nilTxns.push(t);
         continue;
+      }
+      if (this.inserted.has(v)) {
+        firstReaders.getOrInsert(this.#reads.key.at(i), []).push(t);
       }
       const writer = this.versions.writer[v];
       if (writer === NOBODY || writer === t) continue;
@@ -421,12 +432,16 @@ class RwRegister {
       if (isCyclic[this.#replaced.key.at(i)] === 1) continue;
       const t = this.#replaced.txn.at(i);
       const before = this.#replaced.version.at(i);
-      this.versions.before.getOrInsertComputed(this.#replacing.at(i), () => [])
-        .push(before);
+      const after = this.#replacing.at(i);
+      // The order of one write says nothing about another of the same value.
+      const isUnique = this.versions.second[after] === NOBODY;
+      if (isUnique) {
+        this.versions.before.getOrInsertComputed(after, () => []).push(before);
+      }
       const writer = this.versions.writer[before];
       if (writer !== NOBODY && writer !== t) {
         edges.push(writer, t, Rel.ww);
-        follows[this.#replacing.at(i)] = 1;
+        if (isUnique) follows[after] = 1;
       }
       const overwriter = this.versions.overwriter[before];
       if (overwriter !== NOBODY && this.versions.happened[overwriter] === 1) {
@@ -445,6 +460,10 @@ class RwRegister {
       const k = this.#writes.key.at(i);
       for (let r = nilReaders.start[k]; r < nilReaders.start[k + 1]; r++) {
         if (nilReaders.to[r] !== t) edges.push(nilReaders.to[r], t, Rel.rw);
+      }
+      if (this.inserted.has(this.#writes.version.at(i))) continue;
+      for (const reader of firstReaders.get(k) ?? []) {
+        if (reader !== t) edges.push(reader, t, Rel.rw);
       }
     }
     return edges;
@@ -537,6 +556,16 @@ class RwRegister {
             (a, b) =>
               `${a} read the initial null of key ${name(k)}, and ${b} wrote ` +
               `${text(v2)}`,
+          );
+        }
+        if (rel === "rw" && v !== v2 && this.inserted.has(v)) {
+          return found(
+            k,
+            v,
+            v2,
+            (a, b) =>
+              `${a} read ${text(v)} of key ${name(k)}, which was inserted ` +
+              `before ${b} updated it to ${text(v2)}`,
           );
         }
         if (!replaced.some(([k2, v2]) => k2 === k && v2 === v)) continue;

@@ -14,9 +14,9 @@ import { type CheckResult } from "../../result.ts";
 export const NOBODY = -1;
 
 /**
- * Decides whether a value that no transaction wrote can be an initial value.
+ * Decides whether a value that no transaction wrote can be a key's initial value.
  */
-export type CanBeInitial = (value: unknown) => boolean;
+export type CanBeInitial = (value: unknown, key: unknown) => boolean;
 
 /** Checks whether a value is one that some nodes return for a missing key. */
 export function isZeroValue(value: unknown): boolean {

@@ -96,6 +96,7 @@ export function refutedResult(
       : "as --initial null states";
     remarks.push(say`There was no row for ${nameOf(key)} at first, ${reason}.`);
   }
+  remarks.push(...assumptionsOf(proof));
   const areReads = proof.lookups.every(({ statement }) =>
     statement.read !== undefined
   );
@@ -114,6 +115,22 @@ export function refutedResult(
     ),
     remarks,
   });
+}
+
+/** Names what a proof assumes about the statements of the application. */
+function assumptionsOf({ lookups }: Refutation): Sentence[] {
+  const assumptions = new Set(lookups.flatMap(({ statement }) => {
+    const { f = "", seen, isRefused } = statement.observation ?? {};
+    if (f === "insert" && seen === "absent") {
+      return "no INSERT overwrites a row";
+    }
+    return isRefused && seen === "absent"
+      ? `every ${f.toUpperCase()} selects by key alone`
+      : [];
+  }));
+  return assumptions.size === 0
+    ? []
+    : [say`This assumes that ${[...assumptions].join(", and that ")}.`];
 }
 
 /** Reports a statement that found more rows than were created in an empty table. */

@@ -131,9 +131,14 @@ function startsAbsent(
   const deletion = writes.find(({ effect }) => effect === "deletes");
   if (deletion !== undefined && !hasRealTime) return false;
   const deadline = deletion ? invocations[deletion.txn].index : Infinity;
-  return writes.some(({ txn, seen }, i) =>
-    status[txn] === Status.ok && ops[txn].index < deadline &&
-    // An INSERT that may overwrite counts only if it is the first write.
-    (seen === "absent" || i === 0 && isInsert(writes[0]))
+  // An INSERT that may overwrite counts only if it precedes all other writes.
+  const precedesOthers = (insert: RowStatement): boolean =>
+    writes.every(({ txn }) =>
+      txn === insert.txn || invocations[txn].index > ops[insert.txn].index
+    );
+  return writes.some((write, i) =>
+    status[write.txn] === Status.ok && ops[write.txn].index < deadline &&
+    (write.seen === "absent" ||
+      i === 0 && isInsert(write) && precedesOthers(write))
   );
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Anomalies } from "../../findings/anomalies.ts";
+import { Anomalies, Status } from "../../findings/anomalies.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
 import { observationsOf } from "../../observations/observation.ts";
 import { checkDeletes, type ModelResult } from "../deletes/deletes.ts";
@@ -15,9 +15,9 @@ import {
   RegisterVersions,
   withZerosNote,
 } from "../register/versions.ts";
-import { type Transactions } from "../transactions.ts";
+import { NIL, type Transactions } from "../transactions.ts";
 import { isSolvable, RowCheck } from "./check_rows.ts";
-import { type Start, tableOf } from "./table.ts";
+import { type Start, type Table, tableOf } from "./table.ts";
 import { type CheckResult } from "../../result.ts";
 import { implies } from "../../dependencies/consistency_models.ts";
 import { surplusResult } from "./results.ts";
@@ -40,11 +40,38 @@ function mayLackRows(txns: Transactions, { hasNoRows }: Start): boolean {
     );
 }
 
-/** @param check a check that ignores what has more than one possible source */
+/**
+ * Returns the versions that precede all others of their keys, because an INSERT
+ * created the row and every other write found it.
+ */
+function insertedVersions({ rows }: Table, txns: Transactions): Set<number> {
+  return new Set(rows.flatMap(({ statements, startsAbsent }) => {
+    const [first, ...others] = statements.filter(({ written }) =>
+      written !== undefined
+    );
+    const comesFirst = startsAbsent && first?.observation?.f === "insert" &&
+      txns.status[first.txn] === Status.ok && first.written !== NIL &&
+      others.every(({ seen, effect, txn, written }) =>
+        seen === "present" && effect === undefined && txn !== first.txn &&
+        written !== first.written
+      );
+    return comesFirst ? [first.written!] : [];
+  }));
+}
+
+/**
+ * @param check a check that ignores what has more than one possible source. It
+ * may be told which versions were inserted.
+ */
 export function withRows(
   start: Start,
   canBeInitial: CanBeInitial,
-  check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
+  check: (
+    txns: Transactions,
+    model: string,
+    recheck?: Recheck,
+    inserted?: ReadonlySet<number>,
+  ) => ModelResult,
 ): ModelCheck {
   return (txns, model, recheck) => {
     if (!mayLackRows(txns, start)) {
@@ -55,7 +82,8 @@ export function withRows(
     const versions = new RegisterVersions(txns, canBeInitial);
     const anomalies = new Anomalies(txns.history);
     checkRegisters(versions, anomalies, false);
-    const rows = new RowCheck(versions, tableOf(versions, start));
+    const table = tableOf(versions, start);
+    const rows = new RowCheck(versions, table);
     const isRelated = rows.hasDependencies();
     const mayProve = isRelated && anomalies.counts.size === 0 &&
       (start.hasRealTime !== false || hasDeletes(txns));
@@ -86,6 +114,12 @@ export function withRows(
     }
 
     const result = rows.check(model);
+    if (result.valid === false) {
+      // A cycle of dependencies has a name, such as write skew.
+      const inserted = insertedVersions(table, txns);
+      const named = inserted.size > 0 && check(txns, model, recheck, inserted);
+      if (named && named.result.valid === false) return named;
+    }
     if (result.valid !== true) return { result, counts };
     const isSettled = reads.valid === true ||
       isSolvable(model) && (isRelated || !hasNoDependencies(reads));

@@ -56,7 +56,7 @@ import {
   parseCheckOptions,
 } from "./options.ts";
 import { check, type Checked } from "./pipeline.ts";
-import { historiesOf, parsing } from "./source.ts";
+import { formatCommand, historiesOf, parsing } from "./source.ts";
 import { formatOutcomes } from "./verdict.ts";
 import { indent, inform, print } from "@glomers/terminal";
 import { formatIsolation } from "../../terminal/isolation_table.ts";
@@ -296,7 +296,7 @@ interface StoredPaths extends ReportOffer {
  */
 function formatChecked(
   { source, checker, own, verdict, again, routineNotes = [] }: Checked,
-  { asMaelstrom, verbose }: CheckCommandOptions,
+  { args, asMaelstrom, verbose }: CheckCommandOptions,
   { folder = "not stored", ...offer }: StoredPaths,
 ): string {
   const { valid, findings, notes, outcomes, latencies } = verdict;
@@ -325,6 +325,7 @@ function formatChecked(
   ];
   return [
     ...formatFindings(findings, { verbose }),
+    ...formatCommand(args, verdict.checked.suggestions),
     ...formatNotes(verbose ? notes : condense(notes, routineNotes)),
     ...formatIsolation(verdict.checked.isolation),
     rows.join("\n"),

@@ -241,16 +241,24 @@ function explainerOf(
         ? `${nameOf(paths)}: ${error.message}`
         : withFileLines(error.message, parts);
       if (isVerbatim) throw new RunError(problem);
-      const flags = error.suggestions.flatMap((entry) => ["--map", entry]);
-      const command = args && flags.length > 0 &&
-        `The whole command is then:\n  ${calledAs("check")} ${
-          quoted([...args, ...flags])
-        }`;
-      throw new RunError(
-        [problem, command, wayOut()].filter(Boolean).join("\n\n"),
-      );
+      const command = args ? formatCommand(args, error.suggestions) : [];
+      throw new RunError([problem, ...command, wayOut()].join("\n\n"));
     }
   };
+}
+
+/** Returns a paragraph with the command line and the proposed entries, if there are any. */
+export function formatCommand(
+  args: readonly string[],
+  entries: readonly string[] = [],
+): string[] {
+  if (entries.length === 0) return [];
+  const flags = entries.flatMap((entry) => ["--map", entry]);
+  return [
+    `The whole command is then:\n  ${calledAs("check")} ${
+      quoted([...args, ...flags])
+    }`,
+  ];
 }
 
 function readJson<T>(path: string, read: (stored: Stored) => T): T {

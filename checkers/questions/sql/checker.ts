@@ -1,0 +1,166 @@
+/**
+ * Distinguishes the anomalies of a SQL log from its contradictions.
+ *
+ * An anomaly consists of values that the log explains. A contradiction is a
+ * value that no statement wrote, which real databases rarely return, whereas
+ * misread logs always do. If the log shows an ordinary explanation, the reads of
+ * that row are set aside, and the verdict is Invalid only if the rest proves it.
+ *
+ * @module
+ */
+import { canonicalJson, stringifyJson } from "@glomers/common";
+import { implies } from "../../dependencies/consistency_models.ts";
+import { type Finding } from "../../findings/finding.ts";
+import { say } from "../../findings/sentence.ts";
+import { reported } from "../../findings/stories.ts";
+import { type History } from "../../history.ts";
+import { type Checker, type ModelOptions } from "../../models/definition.ts";
+import { unknownResult } from "../../models/unknown_result.ts";
+import { type InterpretedHistory } from "../../normalize/records/interpret.ts";
+import { type CheckResult } from "../../result.ts";
+import { hasNoDependencies } from "../../txn/each_model.ts";
+import {
+  withoutOtherViolations,
+  withoutPassedLevels,
+} from "../../txn/levels/table.ts";
+import { type Doubts, doubtsAbout } from "./doubts.ts";
+import { describeOverlap } from "./overlaps.ts";
+import { rowsOf } from "./rows.ts";
+import {
+  MOMENTS,
+  repeatedVersions,
+  versionOf,
+  withLikelySources,
+  withoutReads,
+} from "./versions.ts";
+
+const LIKELY_SOURCES_NOTE = "Some values were written to a row more than " +
+  "once. Each read of one is attributed to the write that its time suggests, " +
+  "which suffices to prove validity.";
+
+/** Returns the checker for one reading of a file. Only SQL logs get another. */
+export function checkerFor(
+  recording: InterpretedHistory,
+  checker: Checker,
+  { initial, consistencyModels }: ModelOptions,
+): Checker {
+  const { statements, hasRealTime } = recording;
+  if (statements === undefined || checker.name !== "rw-register") {
+    return checker;
+  }
+  const rows = rowsOf(statements, initial, hasRealTime);
+  const isSnapshot = (model: string): boolean =>
+    implies(model, "snapshot-isolation") && !implies(model, "serializable");
+  const notesOverlap = hasRealTime && Array.isArray(consistencyModels) &&
+    consistencyModels.some(isSnapshot);
+  return checkerWith(
+    checker,
+    rows.flatMap(({ key, initial }) =>
+      initial === undefined ? [] : [[key, initial] as const]
+    ),
+    doubtsAbout(rows, recording, checker, initial),
+    notesOverlap ? describeOverlap(rows) : undefined,
+  );
+}
+
+/** This function is separate so that the result does not retain the statements. */
+function checkerWith(
+  checker: Checker,
+  starts: readonly (readonly [key: unknown, value: unknown])[],
+  doubts: Doubts | undefined,
+  overlap: string | undefined,
+): Checker {
+  const initialRows = new Map(
+    starts.map(([key, value]) => [canonicalJson(key), value]),
+  );
+  const initial = new Set(starts.map(([key, value]) => versionOf(key, value)));
+  return {
+    ...checker,
+    check(history, options) {
+      const result = judge(
+        history,
+        initial,
+        doubts,
+        (events) => checker.check(events, { ...options, initialRows }),
+      );
+      return result.valid === true && overlap
+        ? withNote(result, overlap)
+        : result;
+    },
+  };
+}
+
+function judge(
+  history: History,
+  initial: ReadonlySet<string>,
+  doubts: Doubts | undefined,
+  check: (history: History) => CheckResult,
+): CheckResult {
+  const plain = check(history);
+  const isClean = plain.valid === true && doubts === undefined &&
+    !plain.isolation?.levels.some(({ status }) => status === "violated");
+  if (isClean) return plain;
+  const repeated = repeatedVersions(history, initial);
+  if (repeated.size === 0 && doubts === undefined) return withPremise(plain);
+
+  const ambiguous = new Set(repeated.keys());
+  // A pass proves nothing if the stored values are in another column.
+  const mayPass = doubts?.question.suggestions === undefined;
+  if (mayPass && plain.valid === true) return withoutOtherViolations(plain);
+  for (const moment of mayPass && repeated.size > 0 ? MOMENTS : []) {
+    const likely = check(
+      withLikelySources(history, ambiguous, initial, moment),
+    );
+    if (hasNoDependencies(likely)) return likely;
+    if (likely.valid !== true) continue;
+    return withNote(withoutOtherViolations(likely), LIKELY_SOURCES_NOTE);
+  }
+
+  const [[, key, value] = []] = repeated.values();
+  const question = doubts?.question ?? repeatedQuestion(key, value);
+  const certain = check(
+    withoutReads(history, ambiguous.union(doubts?.versions ?? new Set())),
+  );
+  if (certain.valid !== false) return question;
+  return withNote(
+    withoutPassedLevels(withPremise(certain)),
+    `The findings do not depend on some reads that could not be checked. ${
+      question.explanation?.join(" ")
+    }`,
+  );
+}
+
+const withNote = (result: CheckResult, note: string): CheckResult => ({
+  ...result,
+  notes: [...result.notes ?? [], note],
+});
+
+/** Names what the finding of a contradiction assumes. */
+function withPremise(result: CheckResult): CheckResult {
+  const isContradiction = ({ type }: Finding): boolean =>
+    /^(garbage|future|premature)-read$/.test(type);
+  if (!result.findings?.some(isContradiction)) return result;
+  const remarks = [
+    say`This assumes that the log has every write of that row, each with the value that it stored. Nothing in the log suggests otherwise.`,
+  ];
+  return {
+    ...result,
+    ...reported(
+      result.findings.map((finding) =>
+        isContradiction(finding) ? { ...finding, remarks } : finding
+      ),
+    ),
+  };
+}
+
+function repeatedQuestion(key: unknown, value: unknown): CheckResult {
+  return unknownResult(
+    "uncheckable",
+    "The log does not show which write some reads saw",
+    `Key ${stringifyJson(key)} had the value ${stringifyJson(value)} more ` +
+      "than once. The most likely source of each read does not give a valid " +
+      "history, and the other reads show no anomaly. For a verdict, writes " +
+      "must be unique, so record a version or a unique token that each write " +
+      "stores as the value.",
+  );
+}

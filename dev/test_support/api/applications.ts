@@ -1,0 +1,11 @@
+/**
+ * Runs generated applications on a real SQL database, and checks their logs.
+ *
+ * @module
+ */
+export {
+  type Connection,
+  type Database,
+  type Reply,
+} from "../applications/applications.ts";
+export { checkApplication, type Outcome } from "../applications/property.ts";
