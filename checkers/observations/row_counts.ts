@@ -35,6 +35,7 @@ const COUNTS_WRITES = /affected|change|updated|matched/i;
 interface StatementLog {
   readonly all: readonly Statement[];
   readonly reports: Map<Statement, Report>;
+  readonly hasRealTime: boolean;
   readonly mapping: Mapping;
   readonly log: Assumptions;
 }
@@ -153,7 +154,7 @@ function changesExistence({ f }: Statement): boolean {
  * locking, or another statement also missed a row.
  */
 function markCondition(statements: StatementLog): void {
-  const { all, reports, mapping } = statements;
+  const { all, reports, mapping, hasRealTime } = statements;
   // Without a database, every such count leads to a question.
   if (mapping.database === undefined) return;
   const refused = reports.keys().filter(({ f, count }) =>
@@ -162,12 +163,17 @@ function markCondition(statements: StatementLog): void {
   if (refused.length === 0) return;
   const spareCells = spareCellsIn(all, mapping);
   const hasRow = rowsFound(statements, () => false);
-  const changed = new Set(
-    reports.keys().filter(({ f, count }) => count !== 0 && UPDATES.test(f))
-      .map(keyOf),
-  );
+  const keysChangedBy = (name: RegExp): Set<unknown> =>
+    new Set(
+      reports.keys().filter(({ f, count }) => count !== 0 && name.test(f))
+        .map(keyOf),
+    );
+  const [changed, deleted] = [UPDATES, DELETES].map(keysChangedBy);
   for (const rows of Map.groupBy(refused, ({ f }) => fold(f)).values()) {
-    const misses = rows.filter(hasRow);
+    // Without real time, any DELETE of a row may explain that it was missed.
+    const misses = rows.filter((row) =>
+      hasRow(row) && (hasRealTime || !deleted.has(keyOf(row)))
+    );
     const row = misses.find((row) =>
       misses.length > 1 || changed.has(keyOf(row)) || spareCells(row).length > 0
     ) ?? rows.find((row) =>

@@ -65,6 +65,7 @@ export function proposeEntries(
   ) return [];
 
   const isRead = new Set(reads);
+  const changes = accesses.filter((row) => !isRead.has(row));
   const roleOf = (name: string): string | undefined =>
     mapping.roleOf(name) ?? roleOfName(name) ?? reportRoleOfName(name);
   const cells = (rows: readonly EventFields[], name: string): unknown[] =>
@@ -120,9 +121,13 @@ export function proposeEntries(
     const keys = cells(accesses, name).filter((cell) =>
       isScalar(cell) && !/\s/.test(looseText(cell))
     );
+    // A SELECT by a predicate has no key if it finds no row.
+    const lacksKeys = keys.length < accesses.length / 2 ||
+      keys.length < cells(accesses, name).length ||
+      cells(changes, name).length < changes.length;
     const count = distinct(accesses, name);
     if (
-      keys.length < accesses.length || count === keys.length ||
+      lacksKeys || count === keys.length ||
       !isOnlyData(name)
     ) return 0;
     return count + (/key|id$|pk|acc/i.test(name) ? keys.length : 0);

@@ -290,7 +290,7 @@ function readTransactions(
     reports: statementReports(all),
     surplus: surplusReports(all, log),
   };
-  settleRowCounts({ all, reports: reading.reports, mapping, log });
+  settleRowCounts({ all, reports: reading.reports, hasRealTime, mapping, log });
   const transactions = new Map<Statement, SqlTransaction>();
   const unplaced: Statement[] = [];
   for (const groups of sessions) {

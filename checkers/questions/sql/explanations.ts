@@ -56,7 +56,7 @@ export interface Explanation {
 /** The explanations, beginning with those that a command can settle. */
 export const EXPLANATIONS: readonly Explanation[] = [
   { hintFor: valueInUnusedColumn },
-  { hintFor: unloggedValue, alsoFits: ({ writes }) => writes.some(lacksValue) },
+  { hintFor: unloggedValue, alsoFits: mayLackValues },
   { hintFor: difference, alsoFits: mayHoldDifferences },
   { hintFor: olderRow },
   { hintFor: unusedColumn },
@@ -103,12 +103,26 @@ function valueInUnusedColumn(
 const lacksValue = (write: Statement): boolean =>
   isNothing(write.value) && !isDelete(write);
 
+/** Checks for text such as `n - 1` in a row whose reads return numbers. */
+const isExpression = ({ value }: Statement, read: Read | undefined): boolean =>
+  typeof value === "string" && Number.isNaN(numberOf(value)) &&
+  Number.isFinite(numberOf(read?.value));
+
 function unloggedValue(read: Read, row: Row): Hint | undefined {
-  const write = earlierWrites(read, row).findLast(lacksValue);
-  return write && {
-    text: `The ${nameOf(write)} has no value, and is read as storing NULL. ` +
-      RECORD_VALUE,
-  };
+  const write = earlierWrites(read, row).findLast((write) =>
+    lacksValue(write) || isExpression(write, read)
+  );
+  if (write === undefined) return undefined;
+  const problem = lacksValue(write)
+    ? "has no value, and is read as storing NULL"
+    : "has no number as its value, and may have logged an expression";
+  return { text: `The ${nameOf(write)} ${problem}. ${RECORD_VALUE}` };
+}
+
+function mayLackValues({ reads, writes }: Row): boolean {
+  return writes.some((write) =>
+    lacksValue(write) || isExpression(write, reads.at(0))
+  );
 }
 
 /** Returns NaN unless a cell is a number, or the text of one. */

@@ -92,7 +92,7 @@ function doubtUnreadUpdates(rows: readonly Row[]): void {
   for (const row of rows) {
     const update = row.writes.find((write) =>
       isUpdate(write) &&
-      (isNothing(write.value) || Number(numberText(write.value)) < 0)
+      mayBeRelative(write.value)
     );
     if (update === undefined) continue;
     const known = new Set(row.unexplained);
@@ -101,6 +101,10 @@ function doubtUnreadUpdates(rows: readonly Row[]): void {
     );
   }
 }
+
+/** Checks for no value, a negative number or an expression such as `n - 1`. */
+const mayBeRelative = (value: unknown): boolean =>
+  isNothing(value) || /(^|\w ?)[-+] ?-?[\d.]+$/.test(numberText(value));
 
 function rowOf(statements: readonly Statement[]): Row {
   checkpoint();

@@ -62,6 +62,11 @@ const EXPLAINED: [name: string, script: string, question: RegExp][] = [
     /line 3 has no value/,
   ],
   [
+    "an expression",
+    "a,INSERT,x,100,1 a,UPDATE,x,n-1,1 a,SELECT,x,99",
+    /line 3 .* may have logged an expression/,
+  ],
+  [
     "an unused column",
     "a,INSERT,x,100,1 a,SELECT,x,42,,north",
     /line 3 has a value in "extra"/,

@@ -4,7 +4,6 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import Papa from "papaparse";
 import { jsonLines } from "../histories/histories.ts";
 import { type Logged } from "./applications.ts";
 
@@ -14,7 +13,7 @@ const CHOICES = {
   numbers: ["number", "number", "text", "Decimal"],
   /** The columns of the written value, a difference and a condition's argument. */
   value: ["value", "value", "value", "new_value"],
-  difference: ["value", "delta", "change", undefined],
+  difference: ["value", "delta", "change", "expression", undefined],
   condition: ["version", undefined],
   /** What marks the transactions. */
   grouping: ["both", "both", "BEGIN", "ID", "COMMIT"],
@@ -56,7 +55,9 @@ export function formatLog(log: readonly Logged[], layout: Layout): string {
   const rows = records.map((record: Record<string, unknown>) =>
     columns.map((name) => record[name] ?? "")
   );
-  return Papa.unparse([columns, ...rows]);
+  const quote = (cell: unknown): string =>
+    `${cell}`.includes(",") ? `"${cell}"` : `${cell}`;
+  return [columns, ...rows].map((row) => row.map(quote).join()).join("\n");
 }
 
 function cellsOf(
@@ -65,7 +66,8 @@ function cellsOf(
 ): Record<string, unknown> {
   const cells: Record<string, unknown> = { op, key };
   const valueColumn = isRelative ? layout.difference : layout.value;
-  if (valueColumn) cells[valueColumn] = value;
+  if (valueColumn === "expression") cells.value = `n + ${value}`;
+  else if (valueColumn) cells[valueColumn] = value;
   if (layout.condition) cells[layout.condition] = expected;
   if (layout.hasText) cells.sql = sql;
   if ("error" in reply) return { ...cells, error: reply.error };
