@@ -37,7 +37,12 @@ export function testedProposal(
     file.lines.slice(0, SAMPLE_SIZE),
   ];
   if ((original?.line ?? 0) > (lines.at(-1) ?? 0)) return undefined;
-  const entries = proposeEntries(records, mapping);
+  const proposed = proposeEntries(records, mapping);
+  // The original error's own proposal must be tried too.
+  const own = mapping.transactionField === undefined
+    ? []
+    : original?.suggestions ?? [];
+  const entries = proposed.length > 0 ? proposed : [...own];
   if (entries.length === 0) return undefined;
   const attempt = (more: Reading): Interpreted | HistoryError => {
     try {
@@ -61,6 +66,8 @@ export function testedProposal(
     if (further.length === 0) remaining = outcome;
     entries.push(...further);
   }
+  const confirmsOwn = proposed.length === 0 && entries.length === own.length;
+  if (confirmsOwn && remaining === undefined) return undefined;
   if (
     remaining && !remaining.needsMapping && remaining.fault === original?.fault
   ) return undefined;

@@ -259,13 +259,6 @@ function resultsOf(
   }));
 }
 
-/** Returns the type of a statement's value. A number of any size is a number. */
-function typeOf({ value }: Statement): string {
-  return typeof value === "string" || typeof value === "boolean"
-    ? typeof value
-    : "number";
-}
-
 /** The values of a log's writes, by which a result is recognized. */
 class WrittenValues {
   /** Whether a value itself may be a list or an object. */
@@ -273,6 +266,7 @@ class WrittenValues {
   readonly #areAppended: boolean;
   #resembleRows: boolean | undefined;
   #byText: Map<string, unknown> | undefined;
+  #exact: Set<unknown> | undefined;
   #types: Set<string> | undefined;
 
   constructor(private readonly writes: readonly Statement[]) {
@@ -301,11 +295,9 @@ class WrittenValues {
    */
   asWritten(cell: unknown, log: Assumptions): unknown {
     if (isNothing(cell) || isCollection(cell)) return cell;
-    this.#types ??= new Set(
-      this.writes.values().filter(({ value }) => value !== null).map(typeOf),
-    );
-    // With several types, the type of a result may identify its write.
-    if (this.#types.size !== 1) return cell;
+    this.#exact ??= new Set(this.writes.map(({ value }) => value));
+    if (this.#exact.has(cell)) return cell;
+    this.#types ??= new Set(this.#exact.values().map((value) => typeof value));
     const text = numberText(cell);
     const isNumber = this.#types.has("number") && DECIMAL.test(text);
     const isBoolean = this.#types.has("boolean") && /^[01]$/.test(text);

@@ -175,19 +175,32 @@ export function wasCreated({ writes }: Row): boolean {
   return first !== undefined && isInsert(first);
 }
 
-/** Lets a row start with a value that other rows started with, as in a bank. */
+/**
+ * Lets a row start with the value that is first read from it, even if that value
+ * is also written. This needs a hint: other rows started with it, as in a bank,
+ * or the application does not write unique values.
+ */
 function shareInitialValues(rows: readonly Row[]): void {
   const usual = new Set(
     rows.filter(({ initial, unexplained }) =>
       initial !== undefined && unexplained.length === 0
     ).map(({ initial }) => identityOf(initial)),
   );
-  if (usual.size === 0) return;
+  const repeatsValues = rows.some(({ writes }) => {
+    const committed = writes.filter(({ value, transaction }) =>
+      !isNothing(value) && plainOutcomeOf(transaction) === "ok"
+    );
+    return new Set(committed.map(({ value }) => identityOf(value))).size <
+      committed.length;
+  });
   for (const row of rows) {
     const [first = row.reads.at(0)] = row.unexplained;
     if (first === undefined || wasCreated(row)) continue;
     const { initial = first.value } = row;
-    if (usual.has(identityOf(initial))) row.initial = initial;
+    const isWritten = row.unexplained.length === 0;
+    if (usual.has(identityOf(initial)) || repeatsValues && isWritten) {
+      row.initial = initial;
+    }
   }
 }
 

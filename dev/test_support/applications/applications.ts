@@ -95,7 +95,8 @@ export const APPLICATIONS = {
   },
   *"flags"({ key, random }: Context): Transaction {
     yield select(key());
-    yield update(key(), random.pick([0, 1, 100]));
+    // A blind write of a row's unread start would look exactly like an anomaly.
+    yield update(key(), random.pick([0, 1]));
   },
   *"differences"(context: Context): Transaction {
     yield add(context);
