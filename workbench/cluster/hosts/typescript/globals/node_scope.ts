@@ -17,7 +17,7 @@
 import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
-import { GlobalVariables } from "./global_variables.ts";
+import { GlobalVariables, removeAccessors } from "./global_variables.ts";
 import { createNodeConsole } from "./node_console.ts";
 import { type NodeProcess } from "./node_process.ts";
 import { runCallback, Timers } from "./timers.ts";
@@ -89,6 +89,7 @@ export class NodeScope {
   readonly #startedAt: number;
   #random: Random | undefined;
   #variables: GlobalVariables | undefined;
+  #bypassesProxy = false;
   #console: Console | undefined;
   #events: EventTarget | undefined;
   #lastReading: number;
@@ -116,7 +117,8 @@ export class NodeScope {
     // A bundle would rename this class in stack traces if it used its own name.
     if (current !== undefined) current.#variables?.hide();
     current = this;
-    this.#variables?.restore();
+    if (this.#variables !== undefined) this.#variables.restore();
+    else if (this.process !== undefined) removeAccessors();
   }
 
   /** Enters this scope for an action and its promise callbacks. */
@@ -133,22 +135,38 @@ export class NodeScope {
   /** Makes the globals act on the real machine. */
   static leave(): void {
     if (current !== undefined) current.#variables?.hide();
+    removeAccessors();
     current = undefined;
   }
 
   /** Returns a function that enters this scope and reads a global. */
   accessorOf(name: string): () => unknown {
-    if (GLOBAL_OBJECT.includes(name)) {
-      this.enter();
-      this.#variables ??= new GlobalVariables();
-    }
     const value: unknown = name === "console"
       ? this.console
+      : GLOBAL_OBJECT.includes(name)
+      ? this.#globalObject(name)
       : Reflect.get(globalThis, name);
     return () => {
       this.enter();
       return value;
     };
+  }
+
+  #globalObject(name: string): unknown {
+    this.enter();
+    this.#variables ??= new GlobalVariables(() => this.enter());
+    if (this.#bypassesProxy) this.#variables.startScanning();
+    return name in globalThis ? this.#variables.proxy : undefined;
+  }
+
+  /**
+   * Notes that code which the loader has not compiled is about to run. Such code
+   * gets the real global object.
+   */
+  expectUncompiledCode(): void {
+    this.enter();
+    this.#bypassesProxy = true;
+    this.#variables?.startScanning();
   }
 
   get console(): Console {

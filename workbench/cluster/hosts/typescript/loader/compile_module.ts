@@ -12,8 +12,10 @@
  */
 import {
   type AnyNode,
+  type CallExpression,
   type Expression,
   type ImportExpression,
+  type NewExpression,
   type Program,
   type Super,
 } from "acorn";
@@ -173,6 +175,11 @@ export function compileModule(
 const accessorOf = ({ request, name }: ImportedName): string =>
   `${INSTANCE}.accessor(${request},${JSON.stringify(name)})`;
 
+type Call = CallExpression | NewExpression;
+
+/** The functions that run text as code, which can reach the real global object. */
+const EVALUATORS: readonly string[] = ["eval", "Function"];
+
 /**
  * Rewrites `import.meta`, `import()` and every read of an accessor variable.
  * An assignment to such a variable remains, and fails as it does for an import.
@@ -190,7 +197,15 @@ function rewriteExpressions(
       .map(({ identifier }) => identifier),
   );
   const dynamicRequests: ModuleRequest[] = [];
+  // The callee must stay as it is, or `eval` would lose its scope.
+  const announceCode = ({ callee, arguments: { length } }: Call): void => {
+    if (callee.type !== "Identifier" || length === 0) return;
+    if (!EVALUATORS.includes(callee.name)) return;
+    const first = edits.code.indexOf("(", callee.end) + 1;
+    edits.insert(first, `...${INSTANCE}.expectUncompiledCode(),`);
+  };
   walk(tree, {
+    CallExpression: announceCode,
     Identifier(node) {
       if (reads.has(node)) edits.insert(node.end, "()");
     },
@@ -199,7 +214,9 @@ function rewriteExpressions(
         edits.insert(value.start, `${value.name}:`);
       }
     },
-    NewExpression({ callee }) {
+    NewExpression(call) {
+      announceCode(call);
+      const { callee } = call;
       // Without parentheses, `new` would apply to the accessor itself.
       const head = headOf(callee);
       if (!reads.has(head)) return;

@@ -133,6 +133,12 @@ class ModuleInstance {
     return this.registry.scope.accessorOf(name);
   }
 
+  /** Precedes a call of `eval` or `Function`, as an empty list of arguments. */
+  expectUncompiledCode(): [] {
+    this.registry.scope.expectUncompiledCode();
+    return [];
+  }
+
   /**
    * Registers the module's exports, and then evaluates its dependencies.
    *
@@ -150,7 +156,8 @@ class ModuleInstance {
 
   /** Returns the exports of the module, if its file is CommonJS. */
   require(): unknown {
-    const { host, commonJs } = this.registry;
+    const { host, commonJs, scope } = this.registry;
+    scope.expectUncompiledCode();
     return host.requireOwn?.(this.module.file, commonJs);
   }
 

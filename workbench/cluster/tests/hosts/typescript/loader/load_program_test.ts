@@ -2,6 +2,7 @@
  * Tests of the program loader. The engine's own module loader is the oracle.
  */
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { pathToFileURL } from "node:url";
 import { tokenizer } from "acorn";
 import { transform } from "sucrase";
@@ -271,6 +272,73 @@ for (const key of ['"testCalls"', 'Symbol.for("testCalls")']) {
       assert.equal(Symbol.for("testCalls") in globalThis, false);
     }));
 }
+
+const routes: Readonly<Record<string, string>> = {
+  "a bare name": "globalThis.testCalls ??= 0; return ++testCalls;",
+  "a definition": `Object.defineProperty(globalThis.globalThis, "testCalls",
+    { value: (globalThis.testCalls ?? 0) + 1, configurable: true });
+    return testCalls;`,
+  "Function": `const real = Function("return this")();
+    return real.testCalls = (globalThis.testCalls ?? 0) + 1;`,
+  "eval": `const step = 1;
+    const real = eval("step === 1 && (0, eval)('this')");
+    real.testCalls = (globalThis.testCalls ?? 0) + 1;
+    return globalThis.testCalls;`,
+};
+
+for (const [route, body] of Object.entries(routes)) {
+  Deno.test(`loader: a global variable that is set through ${route} is not shared`, () =>
+    withFiles(
+      { "main.ts": `export default () => { ${body} };` },
+      async (main) => {
+        const program = await loadProgramFile(main);
+        const [first, second] = [newScope(), newScope()].map((scope) =>
+          program.instantiate(scope) as unknown as () => number
+        );
+        assert.deepEqual([first(), first(), second(), first()], [1, 2, 1, 3]);
+        NodeScope.leave();
+        assert.equal("testCalls" in globalThis, false);
+      },
+    ));
+}
+
+Deno.test("loader: a node does not find the global variable of another", () =>
+  withFiles({
+    "main.ts": `const root = globalThis;
+      export default (sets) => {
+        const had = "testCalls" in root;
+        if (sets) root.testCalls = 1;
+        return had;
+      };`,
+  }, async (main) => {
+    const program = await loadProgramFile(main);
+    const [first, second] = [newScope(), newScope()].map((scope) =>
+      program.instantiate(scope) as unknown as (sets: boolean) => boolean
+    );
+    const found = [first(true), second(false), first(false), second(false)];
+    NodeScope.leave();
+    assert.deepEqual(found, [false, false, true, false]);
+  }));
+
+Deno.test("loader: a switch between nodes does not list the global object", () =>
+  withFiles({
+    "main.ts": `const root = globalThis ?? Function("return this")();
+      root.testCalls = 0;
+      export default () => root.atob("MQ==");`,
+  }, async (main) => {
+    const program = await loadProgramFile(main);
+    const nodes = [newScope(), newScope()].map((scope) =>
+      program.instantiate(scope) as unknown as () => string
+    );
+    const listing = mock.method(Reflect, "ownKeys");
+    try {
+      assert.deepEqual(nodes.map((run) => run()), ["1", "1"]);
+      assert.equal(listing.mock.callCount(), 0);
+    } finally {
+      listing.mock.restore();
+      NodeScope.leave();
+    }
+  }));
 
 const uncompiled: Readonly<Record<string, string>> = {
   "common.cts": "module.exports = 1;",
