@@ -399,9 +399,12 @@ export class Node extends NodeCore implements RpcClient {
    */
   option(name: string, byDefault: number): number;
   option(name: string, range: OptionRange | number): number {
-    return typeof range === "number"
-      ? this[PARTS].commandLine.anyNumber(name, range)
-      : this[PARTS].commandLine.number(name, range);
+    const { commandLine, runtime } = this[PARTS];
+    const isBare = typeof range === "number";
+    runtime.onOption?.(name, isBare ? { default: range } : range);
+    return isBare
+      ? commandLine.anyNumber(name, range)
+      : commandLine.number(name, range);
   }
 
   /**

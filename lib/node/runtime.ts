@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type OptionRange } from "./command_line.ts";
 import { type Disk } from "./disk.ts";
 import { type Body } from "../protocol/messages.ts";
 
@@ -64,6 +65,12 @@ export interface Runtime {
    * @default does nothing
    */
   reveal?(kind: string, state: object): void;
+  /**
+   * Notifies the runtime that the program has read a numeric option.
+   *
+   * @default does nothing
+   */
+  onOption?(name: string, range: OptionRange): void;
   /**
    * Notifies the runtime that the node may have queued microtasks, which a
    * simulator must run before it continues.

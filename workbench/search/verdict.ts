@@ -9,6 +9,7 @@ import {
   type Exercised,
   type UncaughtCount,
 } from "@glomers/checkers/run";
+import type { OptionRange } from "@glomers/maelstrom";
 import { basename } from "pathe";
 import { type Finding, reported, textDraft } from "@glomers/checkers/findings";
 import {
@@ -187,6 +188,8 @@ export interface Verdict extends UncaughtCount, Exercised {
   readonly sharedModules?: readonly string[];
   /** The notes about revealed state that nothing checks, if any. */
   readonly stateNotes?: readonly string[];
+  /** The numeric options that the nodes read, in a run with a fault plan. */
+  readonly nodeOptions?: Readonly<Record<string, OptionRange>>;
   /** The result of a job with `findsBreakpoint`. */
   readonly breakpoint?: MessageBreakpoint;
 }

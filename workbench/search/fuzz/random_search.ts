@@ -20,6 +20,7 @@ import {
 import { type SearchSpace } from "./search_space.ts";
 import { Startups } from "./startups.ts";
 import { Statistics } from "./statistics.ts";
+import { describeUnvaried } from "./variations.ts";
 import { type SearchNotes } from "./search_result.ts";
 
 /** The extent of a search. */
@@ -94,8 +95,8 @@ export async function searchAtRandom(
 
 /** Returns sentences about the limits of what a search has tested. */
 function notesOn(
-  { notes: skipped, isTooShort }: Statistics,
-  { base }: SearchSpace,
+  { notes: skipped, isTooShort, totals, gap, nodeOptions }: Statistics,
+  { base, variations }: SearchSpace,
 ): string[] {
   const notes = [...skipped];
   if (
@@ -113,6 +114,9 @@ function notesOn(
       "A node that never recovers prevents further kills under --max-failed. " +
         "Add --recovers-within to detect such a node.",
     );
+  }
+  if (totals.failedRuns === 0 && gap === undefined) {
+    notes.push(...describeUnvaried(nodeOptions, variations, base.args));
   }
   if (isTooShort) {
     notes.push(

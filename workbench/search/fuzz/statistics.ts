@@ -4,6 +4,7 @@
  * @module
  */
 import { type SimulatedRun, standingFaultsOf } from "@glomers/cluster/options";
+import type { OptionRange } from "@glomers/maelstrom";
 import { counted } from "@glomers/common";
 import { type FailingRun, stepsOf, withScript } from "../shrink/failing_run.ts";
 import { type FuzzResult, isFailure } from "./fuzzer.ts";
@@ -51,6 +52,8 @@ export class Statistics {
     behaviors: 0,
     lastNewBehavior: 0,
   };
+  /** The numeric options that the node has read, by name. */
+  readonly nodeOptions: Record<string, OptionRange> = {};
   readonly #behaviors = new Set<number>();
   /**
    * The notes of the first run that requested a membership change. The list is
@@ -159,6 +162,7 @@ export class Statistics {
       totals.uncaughtExceptions = (totals.uncaughtExceptions ?? 0) +
         verdict.uncaughtExceptions;
     }
+    Object.assign(this.nodeOptions, verdict.nodeOptions);
     if (verdict.stopNote) {
       this.#stopNote ??= `Run ${number}: ${verdict.stopNote}`;
     }

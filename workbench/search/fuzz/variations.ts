@@ -4,6 +4,7 @@
  * @module
  */
 import { type Flag, list, UsageError } from "@glomers/flags";
+import type { OptionRange } from "@glomers/maelstrom";
 import { type Random } from "@glomers/cluster";
 
 /**
@@ -68,6 +69,49 @@ export function formatVariation(variation: Variation): string {
     case "switch":
       return variation.name;
   }
+}
+
+/**
+ * Returns a range to try for a numeric option. It is mostly below the default,
+ * because short runs do not reach a high threshold, such as that of a snapshot.
+ */
+function variationOf(name: string, range: OptionRange): Variation {
+  const { default: usual, min = 0, max = Infinity } = range;
+  const lower = Number.isInteger(usual) ? Math.ceil(usual / 100) : usual / 100;
+  const upper = usual === 0 ? 100 : 2 * usual;
+  const [from, to] = [lower, upper]
+    .map((end) => Math.min(max, Math.max(Math.min(min, usual), end)))
+    .sort((a, b) => a - b);
+  return { name, kind: "range", min: from, max: to };
+}
+
+/**
+ * Returns a note about the options that kept their defaults in a search, if any.
+ *
+ * @param given the arguments that every run passed to the node
+ */
+export function describeUnvaried(
+  options: Readonly<Record<string, OptionRange>>,
+  variations: readonly Variation[],
+  given: readonly string[],
+): string[] {
+  const unvaried = Object.entries(options).filter(([name, { min, max }]) =>
+    !variations.some((variation) => variation.name === name) &&
+    !given.some((arg) => arg.split("=")[0] === `--${name}`) &&
+    (min === undefined || min !== max)
+  );
+  if (unvaried.length === 0) return [];
+  const defaults = unvaried.map(([name, range]) => `${name}=${range.default}`);
+  const flags = unvaried.map(([name, range]) =>
+    `--vary ${formatVariation(variationOf(name, range))}`
+  );
+  return [
+    `The node's options kept their defaults (${
+      defaults.join(", ")
+    }), so code that ` +
+    "only other values reach was not tested. If the node's guarantees hold " +
+    `for those values too, try ${flags.join(" ")}.`,
+  ];
 }
 
 /** `--vary`, which may be repeated. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { OptionRange } from "@glomers/maelstrom";
 import type { LoopFinder } from "@glomers/cluster/loader";
 import type {
   Simulation,
@@ -48,6 +49,7 @@ export async function runJob(
   );
   const watcher = limits && new LimitWatcher(run, limits);
   const failures = job.stopsAtFailure ? new FailureWatcher(run) : undefined;
+  const options = new Map<string, OptionRange>();
   const simulation = await simulate({
     ...host,
     ...recorder?.settings,
@@ -57,6 +59,7 @@ export async function runJob(
     wantsFigures: host.wantsFigures || want === "figures",
     keepJournal: want === "trace",
     watch: (history, check) => failures?.watch(history, check),
+    onOption: (name, range) => options.set(name, range),
     onMessage(event) {
       recorder?.settings.onMessage(event);
       document?.onMessage(event);
@@ -87,6 +90,8 @@ export async function runJob(
     : undefined;
   const verdict: Verdict = {
     ...verdictOf(simulation),
+    ...faultPlan && options.size > 0 &&
+      { nodeOptions: Object.fromEntries(options) },
     ...recorder &&
       { events: recorder.finish(history, diagnosed?.findings?.[0]) },
     ...want === "events" && { fingerprint: fingerprint(simulation) },

@@ -40,12 +40,14 @@ export interface TypeScriptSettings {
   readonly onNodeRun?: (id: string, time: number) => void;
   /** Wraps the handling of each message by a TypeScript node. */
   readonly aroundReceive?: SimulatedOptions["aroundReceive"];
+  /** Called when a TypeScript node reads a numeric option. */
+  readonly onOption?: SimulatedOptions["onOption"];
 }
 
 export async function typeScriptLauncher(
   program: Program | LoadedProgram,
   world: VirtualWorld,
-  { onStateStep, onActivation, locals, onNodeRun, aroundReceive }:
+  { onStateStep, onActivation, locals, onNodeRun, aroundReceive, onOption }:
     TypeScriptSettings,
 ): Promise<Launcher> {
   const { run, scheduler, logBudget } = world;
@@ -75,6 +77,7 @@ export async function typeScriptLauncher(
         warn: options.log,
         onRun: () => onNodeRun?.(id, scheduler.now()),
         aroundReceive,
+        onOption,
         observer: world.observerOf(id),
       }, events);
     },

@@ -52,6 +52,8 @@ export interface SimulatedOptions extends ClockOptions {
   readonly onRun?: () => void;
   /** Wraps the handling of each message. It must call `receive` at once. */
   readonly aroundReceive?: (packet: Packet, receive: () => void) => void;
+  /** Called when the program reads a numeric option. */
+  readonly onOption?: Runtime["onOption"];
   /** Starts to record the variables of a new incarnation. */
   readonly record?: () => IncarnationRecorder;
 }
@@ -340,6 +342,7 @@ export class SimulatedNode implements NodeHost {
       }),
       log,
       warn,
+      onOption: this.options.onOption,
       reveal: (kind, state) => {
         if (isAlive()) this.options.observer?.revealed(kind, state);
       },

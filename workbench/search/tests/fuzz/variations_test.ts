@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { UsageError } from "@glomers/flags";
 import { Random } from "@glomers/cluster";
+import { type Program } from "@glomers/maelstrom";
+import { echo } from "@glomers/solutions";
+import { fuzz } from "glomers/testing";
 import {
+  describeUnvaried,
   drawArguments,
   formatVariation,
   parseVariation,
@@ -95,4 +99,32 @@ Deno.test("vary: any text is rejected or survives formatting and parsing", () =>
     { numRuns: tries(2000) },
   );
   assert.ok(accepted > 0, "every text was rejected");
+});
+
+Deno.test("--vary: the note proposes a permitted range for each option that kept its default", () => {
+  const options = {
+    "snapshot-every": { default: 1000, min: 1 },
+    "timeout": { default: 500, min: 50, max: 600 },
+    "varied": { default: 1 },
+    "given": { default: 1 },
+  };
+  const [note] = describeUnvaried(options, [parseVariation("varied=1,2")], [
+    "--given=3",
+  ]);
+  assert.deepEqual(note.match(/(?<=--vary )[\w-]+=\d+\.\.\d+/g), [
+    "snapshot-every=10..2000",
+    "timeout=50..600",
+  ]);
+  assert.deepEqual(describeUnvaried({}, [], []), []);
+});
+
+Deno.test("--vary: a search that passes names the options that the node read", async () => {
+  const program: Program = (node) => {
+    node.option("batch", { default: 200 });
+    echo(node);
+  };
+  const notesWith = async (vary: string[]): Promise<string> =>
+    (await fuzz(program, { workload: "echo", runs: 3, vary })).notes.join();
+  assert.match(await notesWith([]), /vary batch=2\.\.400/);
+  assert.doesNotMatch(await notesWith(["batch=1..5"]), /batch/);
 });
