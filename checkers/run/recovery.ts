@@ -169,6 +169,9 @@ function faultFreeSince(history: History): Op | undefined {
     process === NEMESIS && f === "add-member" && ended === "ok"
   );
   if (lastAddition !== undefined) ends.push(lastAddition);
+  // A delay has no event for its end, so a run with delays marks its requests.
+  const firstMarked = history.find(({ afterFaults }) => afterFaults === true);
+  if (firstMarked !== undefined) ends.push(firstMarked);
   return ends.length === 0
     ? history.find(({ process }) => process !== NEMESIS)
     : ends.reduce((a, b) => a && b && (a.index > b.index ? a : b));
@@ -276,7 +279,9 @@ function nodesOf(recoveries: readonly Recovery[]): Sentence {
 const isFault = ({ process }: Op) => process === NEMESIS;
 
 const describeStart = (since: Op): string =>
-  isFault(since)
+  since.afterFaults === true
+    ? `after the faults had ended, from ${seconds(since)}`
+    : isFault(since)
     ? `after the last fault had ended at ${seconds(since)}`
     : `after the first request at ${seconds(since)}`;
 

@@ -322,7 +322,7 @@ export const documented: readonly Section[] = [
   {
     title: "Fuzzing",
     method: "Bugs are planted one at a time in two protocols on which the " +
-      "fuzzer was not tuned. A bug counts as found if two of three searches " +
+      "fuzzer was not tuned. A bug counts as found if most of its searches " +
       "find it, which depends on the speed of the machine. A false alarm is " +
       "a failure of the correct program.",
     selections: ["bugs found within 30 CPU s", "false alarms"].map((figure) =>

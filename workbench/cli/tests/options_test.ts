@@ -40,6 +40,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     freshReads: false,
     switchAtLocks: false,
     fixedHandlerOrder: false,
+    endsAtRecovery: false,
     maelstromRules: false,
     timedRandomness: false,
     timing: "simulator",

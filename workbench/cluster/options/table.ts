@@ -628,6 +628,16 @@ export const OPTION_TABLE = {
         "handlers, so that a command from version 1.5 repeats its run",
     ),
   }),
+  endsAtRecovery: option({
+    name: "end-at-recovery",
+    role: "replay",
+    group: "Shrinking and replay",
+    needsVirtualTime: true,
+    flag: toggle(
+      "with `--recovers-within` and probing requests, measure recovery from " +
+        "the time limit, and stop the load once every node serves again",
+    ),
+  }),
   switchAtLocks: option({
     name: "switch-at-locks",
     role: "technique",

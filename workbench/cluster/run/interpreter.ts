@@ -38,6 +38,8 @@ export interface PhasePace {
   readonly timeLimitMs: number;
   /** Whether to perform operation `n`, counting from 0. @default always */
   readonly performs?: (n: number) => boolean;
+  /** Returns whether an open phase is over before its time limit. */
+  readonly isDone?: () => boolean;
   /** Whether the clients take turns. @default each is chosen at random */
   readonly takesTurns?: boolean;
   /** Whether to make up for late operations, unlike Jepsen. @default true */
@@ -298,7 +300,7 @@ export class Interpreter {
       });
     };
     const tick = () => {
-      isOver = scheduler.now() >= end;
+      isOver = scheduler.now() >= end || pace.isDone?.() === true;
       if (isOver) return finish();
       begin();
       const due = scheduler.now() + random.float() * 2 * pace.gap();

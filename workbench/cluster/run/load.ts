@@ -14,6 +14,11 @@ import {
   type WorkloadSpec,
 } from "../workloads/workload.ts";
 import { isProbing, RepeatedReads } from "../workloads/parts/probing.ts";
+import {
+  markedAfterFaults,
+  RECOVERY_GAP,
+  recoveryTest,
+} from "./recovery_load.ts";
 import { recheckData } from "./recheck.ts";
 import { type RunEnvironment } from "./environment.ts";
 
@@ -115,11 +120,25 @@ function runRandomOperations(
   progress: LoadProgress,
 ): Promise<unknown> {
   const keptOps = options.keepOps && new Set(options.keepOps);
+  const { scheduler } = world;
+  const faultsEnd = scheduler.now() + options.timeLimitSeconds * 1000;
+  const endsAtRecovery = options.endsAtRecovery && isProbing(options);
+  const isRecovering = (): boolean =>
+    endsAtRecovery && scheduler.now() > faultsEnd;
+  const hasRecovered = recoveryTest(
+    interpreter.history,
+    options.nodeIds,
+    spec.neverOk,
+  );
   const pace: PhasePace = {
-    gap: () => 1000 / options.rate,
+    gap: () =>
+      isRecovering()
+        ? RECOVERY_GAP / options.nodeIds.length
+        : 1000 / options.rate,
+    isDone: () => isRecovering() && hasRecovered(),
     timeLimitMs,
     takesTurns: options.timing === "maelstrom" ||
-      world.scheduler instanceof RealScheduler,
+      scheduler instanceof RealScheduler,
     catchesUp: options.timing !== "maelstrom",
     performs(n) {
       progress.mainOperations = n + 1;
@@ -130,7 +149,10 @@ function runRandomOperations(
     },
   };
   return isProbing(options)
-    ? interpreter.openPhase(spec.generator, pace)
+    ? interpreter.openPhase(
+      markedAfterFaults(spec.generator, isRecovering),
+      pace,
+    )
     : interpreter.phase(spec.generator, pace);
 }
 

@@ -7,7 +7,7 @@
 import { inOrder, type SeedRunner } from "../seeds.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type SearchSpace } from "./search_space.ts";
-import { drawJob, measuringJob } from "./swarm.ts";
+import { drawJob, measuringJob, withRecovery } from "./swarm.ts";
 import { failoverJob } from "./failover_run.ts";
 
 /** A finished run. */
@@ -29,7 +29,7 @@ const TRACED_MEASURING_RUNS = 1;
 /** The first run that checks failover, and the number of runs until the next. */
 const FIRST_FAILOVER_RUN = 4;
 const FAILOVER_PERIOD = 51;
-/** The run that always checks recovery and availability. Others do so by chance. */
+/** The run that always checks recovery and availability. */
 const LIVENESS_RUN = 5;
 
 /**
@@ -71,7 +71,10 @@ export async function* fuzz(
       const mustCheckLiveness = number === LIVENESS_RUN;
       yield position > 0
         ? failover ??
-          drawJob(space, seed, position, timeScales, { mustCheckLiveness })
+          withRecovery(
+            space,
+            drawJob(space, seed, position, timeScales, { mustCheckLiveness }),
+          )
         : measuringJob(space, seed);
     }
   }

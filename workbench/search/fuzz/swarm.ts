@@ -363,6 +363,39 @@ class RunDraw {
   }
 }
 
+/**
+ * Checks whether a node can be held to its deadline for recovery in a run that
+ * was drawn for another purpose. The run's faults must end, and its network and
+ * disks must be fast enough to repeat every request, one at a time.
+ */
+function permitsRecovery(run: SimulatedRun, within: number): boolean {
+  const { latencyMs, diskLatencyMs, disk, rate, timeLimitSeconds } = run;
+  const diskMs = disk ? diskLatencyMs : 0;
+  const catchUpMs = rate * timeLimitSeconds * (2 * latencyMs + diskMs);
+  return Math.max(latencyMs, diskMs) <= MAX_LIVENESS_LATENCY &&
+    catchUpMs <= within * 1000 && run.receiveIntervalMs === 0 &&
+    DRAWN_FAULTS.every(({ key, flag, fault }) =>
+      fault.permitsLiveness || run[key] === flag.default
+    );
+}
+
+/** Adds the check of recovery to a run that permits it, and keeps that check cheap. */
+export function withRecovery({ base }: SearchSpace, job: FuzzJob): FuzzJob {
+  const { run } = job;
+  const { recoversWithinSeconds, maxFailed } = base;
+  if (recoversWithinSeconds === undefined || run.requestMix !== "probing") {
+    return job;
+  }
+  // Under --max-failed, the check also makes kills rarer.
+  const isSpared = maxFailed !== undefined &&
+    new Random(run.seed).fork("recovery").chance(1 / 2);
+  const isChecked = run.recoversWithinSeconds !== undefined ||
+    !isSpared && permitsRecovery(run, recoversWithinSeconds);
+  return isChecked
+    ? { ...job, run: { ...run, recoversWithinSeconds, endsAtRecovery: true } }
+    : job;
+}
+
 /** Makes the nodes of a run receive several messages at once. */
 function withBatches(
   { fixed }: SearchSpace,

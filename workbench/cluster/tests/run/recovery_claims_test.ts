@@ -1,6 +1,6 @@
 /** Tests `--max-failed`, and the reads of `--recovers-within`. */
 import assert from "node:assert/strict";
-import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
+import { ErrorCode, message, type Program, RpcError } from "@glomers/maelstrom";
 import { parseRun } from "../../options/flags/parse.ts";
 import { type FaultStep } from "../../nemeses/fault_script.ts";
 import { simulate } from "../../run/run.ts";
@@ -92,3 +92,60 @@ for (const mix of ["maelstrom", "probing"]) {
     assert.equal((await simulate(run, lockedUntil(9000))).valid, true);
   });
 }
+
+for (
+  const [ms, kinds, endsEarly] of [
+    [500, "", true],
+    [4000, "late-recovery", true],
+    [Infinity, "stuck", false],
+  ] as const
+) {
+  Deno.test(`--end-at-recovery: a node that recovers after ${ms} ms ends the load ${endsEarly ? "early" : "at the deadline"}`, async () => {
+    const run = runOf(
+      "-w unique-ids --node-count 3 --request-mix probing --recovers-within 3 --end-at-recovery",
+    );
+    // The node restarts when the faults end, at 5 s.
+    const faultScript = { file: "", steps: steps.slice(-1) };
+    const result = await simulate({ ...run, faultScript }, recoveringFor(ms));
+    assert.equal(kindsOf(result).join(), kinds);
+    assert.equal(result.history.at(-1)!.time < 12e9, endsEarly);
+  });
+}
+
+Deno.test("--end-at-recovery: the deadline does not run while a message is held back", async () => {
+  const gate = message("gate", {});
+  const waitsForPeer: Program = (node) => {
+    let isOpen = false;
+    node.onInit(() => node.after(100, () => node.send(node.peers[0], gate())));
+    node.on(gate, () => void (isOpen = true));
+    node.serve("unique-ids", {
+      generate() {
+        if (isOpen) {
+          return { type: "generate_ok", id: `${node.id}/${node.now()}` };
+        }
+        throw new RpcError(ErrorCode.temporarilyUnavailable, "waiting");
+      },
+    });
+  };
+  const kindsWith = async (flag: string): Promise<string[]> => {
+    const run = runOf(
+      `-w unique-ids --node-count 2 --request-mix probing --recovers-within 1 ${flag}`
+        .trim(),
+    );
+    let id = NaN;
+    await simulate(run, waitsForPeer, {
+      onMessage({ packet }) {
+        if (packet.body.type === "gate") id = packet.id;
+      },
+    });
+    const steps: FaultStep[] = [{ at: 99, do: "delay", message: id, by: 4000 }];
+    return kindsOf(
+      await simulate(
+        { ...run, faultScript: { file: "", steps } },
+        waitsForPeer,
+      ),
+    );
+  };
+  assert.deepEqual(await kindsWith(""), ["late-recovery"]);
+  assert.deepEqual(await kindsWith("--end-at-recovery"), []);
+});

@@ -7,7 +7,12 @@ import { MAX_HOLD } from "@glomers/cluster/faults";
 import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";
-import { drawJob, type FuzzJob, measuringJob } from "../../fuzz/swarm.ts";
+import {
+  drawJob,
+  type FuzzJob,
+  measuringJob,
+  withRecovery,
+} from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
 import { needs, sized } from "@glomers/test-support";
@@ -139,6 +144,23 @@ Deno.test("fuzz claims: a deadline is checked only in runs without slow or lasti
     assert.ok(run.latencyMs <= 20 && run.diskLatencyMs <= 20);
     assert.deepEqual([run.pLoss, run.clockSkewMs], [0, 0]);
     assert.ok(!faultPlan.kinds.includes("delay"));
+  }
+});
+
+Deno.test("fuzz claims: recovery is also checked in other runs, if they are fast enough for the deadline", () => {
+  const checkedWith = (within: number): FuzzJob[] => {
+    const flags = `--disk --recovers-within ${within} --p-loss 0.1`;
+    return jobsOf(flags, 300)
+      .filter(({ run }) => run.recoversWithinSeconds === undefined)
+      .map((job) => withRecovery(spaceOf(flags), job))
+      .filter(({ run }) => run.recoversWithinSeconds === within);
+  };
+  assert.ok(checkedWith(10).length > 150);
+  assert.ok(checkedWith(0.1).length < checkedWith(10).length / 2);
+  for (const { run } of checkedWith(1)) {
+    const requests = run.rate * run.timeLimitSeconds;
+    assert.ok(requests * (run.latencyMs + run.diskLatencyMs) <= 1000);
+    assert.deepEqual([run.pLoss, run.endsAtRecovery], [0, true]);
   }
 });
 
