@@ -105,13 +105,16 @@ const GENERAL_RULES: Readonly<Record<Database, ErrorTable>> = {
   ],
 };
 
+/** The results of {@linkcode errorsIn}. */
+const tables = new Map<string, ErrorTable>();
+
 /** Returns the errors that are recognized, with their meanings in a database. */
 export function errorsIn(
   database: Database | undefined,
   isCommit: boolean,
 ): ErrorTable {
   if (database === undefined) return SQL_ERRORS;
-  return [
+  return tables.getOrInsertComputed(`${database} ${isCommit}`, () => [
     ...SQL_ERRORS.map(([pattern, meaning]) =>
       [pattern, meaningIn(database, meaning)] as const
     ),
@@ -122,7 +125,7 @@ export function errorsIn(
         isCommit && meaning === STATEMENT ? INDETERMINATE : meaning,
       ] as const
     ),
-  ];
+  ]);
 }
 
 /** The code in a driver's message, such as `(1205, ...)` or `... (SQLSTATE 23505)`. */

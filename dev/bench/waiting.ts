@@ -14,9 +14,8 @@ import { findStage } from "@glomers/exercises";
 import { flyIoFlags } from "@glomers/search/exercises";
 import { folderWith } from "@glomers/test-support/system";
 import { atMost, noTarget, type Row } from "./row.ts";
-import { RELEASES } from "@glomers/solutions/releases";
+import { LAST_RELEASE as BASELINE } from "@glomers/solutions/releases";
 
-const BASELINE = RELEASES[RELEASES.length - 1];
 /** The slowdown beyond which a release must give a reason. */
 const MAX_RATIO = 1.2;
 const STAGES = ["3c", "3d", "4", "5b", "6b", "7b"];

@@ -139,6 +139,10 @@ Deno.test("commands: help fits on one screen", async () => {
   assertOneScreen(help.out);
   assert.deepEqual(await glomers("--help"), help);
   assert.deepEqual(await glomers("workbench", "-h"), help);
+  assert.deepEqual(
+    help.out.match(/(?<=^ {2})\w+/gm)?.slice(0, 3),
+    ["CHALLENGE", "deno", "compile"],
+  );
   assertSnapshot(import.meta.url, "cli_commands/help", help.out);
 });
 

@@ -129,11 +129,13 @@ interface Parameter {
   readonly unit: string;
   readonly values: readonly number[];
   flags(value: number): string;
+  /** The value at which a run has its ordinary cost, if the cost grows with it. */
+  readonly ordinary?: number;
 }
 
 const SLOW = "--latency 20 --latency-dist exponential";
 
-const parameters: readonly Parameter[] = [
+const PARAMETERS: readonly Parameter[] = [
   {
     name: "Loss",
     unit: "the fraction of messages that are lost",
@@ -157,12 +159,14 @@ const parameters: readonly Parameter[] = [
     unit: "operations per second across the cluster",
     values: [200, 1000, 5000],
     flags: (n) => `${SLOW} --rate ${n}`,
+    ordinary: 100,
   },
   {
     name: "Size",
     unit: "the number of nodes",
     values: [10, 25, 60],
     flags: (n) => `${SLOW} --node-count ${n}`,
+    ordinary: 10,
   },
 ];
 
@@ -185,7 +189,7 @@ interface Cell {
  * and size are too slow to confirm beyond their lowest values.
  */
 const isPublished = ({ withFaults, parameter }: Cell): boolean =>
-  withFaults && parameter.name !== "Load" && parameter.name !== "Size";
+  withFaults && parameter.ordinary === undefined;
 
 /**
  * The number of seeds that must pass to confirm a cell. This many seeds detect
@@ -218,11 +222,7 @@ function runOf(cell: Cell): SimulatedRun {
 
 /** Estimates a run's cost relative to a run at the baseline load and size. */
 const costOf = ({ parameter, value }: Cell): number =>
-  parameter.name === "Load"
-    ? value / 100
-    : parameter.name === "Size"
-    ? value / 10
-    : 1;
+  value / (parameter.ordinary ?? value);
 
 /**
  * The highest relative cost (see `costOf`) at which a cell is run with
@@ -355,7 +355,7 @@ async function limits(
   pool: Seeds,
 ): Promise<void> {
   let cellCount = 0;
-  const rows = parameters.flatMap((parameter) =>
+  const rows = PARAMETERS.flatMap((parameter) =>
     chosen.flatMap((subject) =>
       [false, true].map((withFaults) =>
         parameter.values.filter((value) =>

@@ -24,6 +24,9 @@ export const RELEASES: readonly string[] = [
   "fb65787c",
 ];
 
+/** The release with which benchmarks and comparisons are made. */
+export const LAST_RELEASE: string = RELEASES[RELEASES.length - 1];
+
 /**
  * Returns the releases whose programs are simulated. Without `TRIES=all`, these
  * are the oldest and the newest, so that a release does not lengthen CI.

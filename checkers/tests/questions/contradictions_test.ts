@@ -134,7 +134,8 @@ Deno.test("a value that recurs can be Valid, and is no aborted read", async () =
 });
 
 Deno.test("if values recur, a row may have had the value of a failed write", async () => {
-  const script = "a,BEGIN a,UPDATE,x,1,1 b,BEGIN b,SELECT,x,1 b,COMMIT a,ROLLBACK";
+  const script =
+    "a,BEGIN a,UPDATE,x,1,1 b,BEGIN b,SELECT,x,1 b,COMMIT a,ROLLBACK";
   assert.equal((await checked(script)).valid, false);
   const flags = `a,UPDATE,y,1,1 a,UPDATE,y,1,1 a,SELECT,y,1 ${script}`;
   assert.equal((await checked(flags)).valid, true);

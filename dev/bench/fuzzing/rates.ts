@@ -7,7 +7,10 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { v8Flags } from "@glomers/search/pool";
-import { extractReleased } from "@glomers/solutions/releases";
+import {
+  extractReleased,
+  LAST_RELEASE as BASELINE,
+} from "@glomers/solutions/releases";
 import { startWarmProcess } from "../../tools/warm_process.ts";
 import { ROOT } from "../peers/commands.ts";
 import { atLeast, atMost, type Row } from "../row.ts";
@@ -22,7 +25,6 @@ import {
   summarizeRates,
 } from "./rate_summary.ts";
 
-const BASELINE = "a860d343";
 /** A release may lose at most a fifth of its speed; see dev/releasing.md. */
 const MIN_RATIO = 0.8;
 
@@ -39,11 +41,14 @@ interface Suite {
   readonly duration: number;
 }
 
+/** With fewer seeds, a sixth of the bugs come and go by chance. */
+const SEEDS = ["1", "2", "3", "4", "5"];
+
 const SUITES = {
-  fuzzing: { protocols, seeds: ["1"], duration: 12 },
+  fuzzing: { protocols, seeds: SEEDS, duration: 4 },
   fuzzing_held_out: {
     protocols: heldOutProtocols,
-    seeds: ["1", "2", "3"],
+    seeds: SEEDS,
     duration: 8,
   },
 } satisfies Record<string, Suite>;

@@ -14,7 +14,7 @@ import {
 import { runCommand } from "@glomers/cli";
 import { sweepCommand } from "@glomers/cli/commands";
 import { usage } from "@glomers/flags/command";
-import { extractReleased, RELEASES } from "@glomers/solutions/releases";
+import { extractReleased, LAST_RELEASE } from "@glomers/solutions/releases";
 import { inform } from "@glomers/terminal";
 
 const COMMON = "--node-count 5 --concurrency 2n --rate 100 --time-limit 40 " +
@@ -44,7 +44,7 @@ function releaseFolder(commit: string): string {
 }
 
 await runCommand("sweep", () => usage(sweepCommand.syntax), async (signal) => {
-  const released = releaseFolder(RELEASES[RELEASES.length - 1]);
+  const released = releaseFolder(LAST_RELEASE);
   for (const [script, flags] of Object.entries(SCRIPTS)) {
     const programs = `--program ${released}/${script} --program ${script}`;
     const args = `${COMMON} ${flags} ${programs}`.split(" ");

@@ -23,8 +23,7 @@ import { findProjectRoot } from "../project/find_project.ts";
 const COLUMNS = 80;
 
 const BARE_TEST =
-  "In a clone, test without arguments checks the formatting, lint and types of\n" +
-  "  this project, and runs all but its slow tests.";
+  "test without arguments checks the formatting, lint, types and quick tests.";
 
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {
@@ -36,6 +35,20 @@ const challengeRow = (table: CommandTable): CommandEntry => ({
   ...table.challengeCommand,
   name: "CHALLENGE ...",
 });
+
+/** Lists the ways to run, test and compile the solutions. A package can only run them. */
+const solutionRows = (table: CommandTable): CommandEntry[] => [
+  challengeRow(table),
+  ...IS_PACKAGE ? [] : [
+    {
+      name: "deno test",
+      summary: "Test the solutions under partitions, loss and restarts",
+    },
+    ...table.maintainerCommands.filter(isCompile),
+  ],
+];
+
+const isCompile = ({ name }: CommandEntry): boolean => name === "compile";
 
 const projectRows = (table: CommandTable): CommandEntry[] => [
   { ...table.stageCommand, name: "STAGE" },
@@ -73,20 +86,33 @@ async function challengeHelp(table: CommandTable): Promise<string> {
  * named only once, because its path can be long.
  */
 function shortOverview(table: CommandTable): string {
-  const isInProject = findProjectRoot() !== undefined;
-  const commands = isInProject
-    ? projectRows(table)
-    : [forLearners, challengeRow(table)];
   const ids = challenges.flatMap((challenge) => label(challenge).split(" "));
   const isChallenge = (id: string) => ids.includes(id);
+  const stages = [
+    ...formatStages("Challenges:", isChallenge),
+    ...formatStages("Only in a project:", (id) => !isChallenge(id)),
+  ];
+  const sections = findProjectRoot() !== undefined
+    ? [
+      ...formatRows([...projectRows(table), ...table.mainCommands]),
+      "",
+      ...stages,
+    ]
+    : [
+      IS_PACKAGE
+        ? "The six solutions:"
+        : "The six solutions, which all run if there is no command:",
+      ...formatRows(solutionRows(table)),
+      ...stages,
+      "",
+      "Tools:",
+      ...formatRows([forLearners, ...table.mainCommands]),
+      ...IS_PACKAGE ? [] : [BARE_TEST],
+    ];
   return [
     `Usage: ${calledAs("")} COMMAND`,
     "",
-    ...formatRows([...commands, ...table.mainCommands]),
-    "",
-    ...formatStages("Challenges:", isChallenge),
-    ...formatStages("Only in a project:", (id) => !isChallenge(id)),
-    ...isInProject ? [] : [BARE_TEST],
+    ...sections,
     "help COMMAND describes a command, and help --all lists every command.",
   ].join("\n");
 }
@@ -96,19 +122,19 @@ async function fullOverview(table: CommandTable): Promise<string> {
   const section = (title: string, commands: readonly CommandEntry[]) =>
     [title, ...formatRows(commands, `${calledAs("")} `)].join("\n");
   return [
+    section("Commands for the six solutions:", solutionRows(table)),
     section("Commands for solving the challenges yourself:", [
       forLearners,
       ...projectRows(table),
     ]),
-    section("Commands:", [
-      challengeRow(table),
+    section("Tools:", [
       ...table.mainCommands,
       ...table.otherCommands,
     ]),
     ...IS_PACKAGE ? [] : [
       section(
         "Commands for maintainers of this project:",
-        table.maintainerCommands,
+        table.maintainerCommands.filter((command) => !isCompile(command)),
       ),
     ],
     await challengeHelp(table),

@@ -48,6 +48,8 @@ const MAX_RUNS = 100_000;
 
 /** The default of `--seed`. It is fixed, so that two sweeps can be compared. */
 const SEED = "sweep";
+/** The default timing, with which the figures predict those of Maelstrom. */
+const TIMING = "maelstrom";
 
 /** The flags of a run that leave a stage's conditions unchanged. */
 const NOT_CONDITIONS: readonly string[] = [
@@ -108,7 +110,7 @@ export const sweepSyntax: Command = {
     ...maelstromRunFlags,
     ...workbenchRunFlags,
     ...virtualTimeFlags,
-    timing: { ...virtualTimeFlags.timing, default: "maelstrom" },
+    timing: { ...virtualTimeFlags.timing, default: TIMING },
     ...sweepFlags,
   },
   hidden: jepsenFlags,
@@ -141,7 +143,7 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
     "--seed",
     SEED,
     "--timing",
-    "maelstrom",
+    TIMING,
     ...args,
   ];
   const syntax = withWorkload(sweepSyntax, words);

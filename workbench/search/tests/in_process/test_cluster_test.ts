@@ -1,5 +1,6 @@
 /** Tests the globals inside and outside the nodes of a `TestCluster`. */
 import assert from "node:assert/strict";
+import { needs } from "@glomers/test-support";
 import process from "node:process";
 import { promisify } from "node:util";
 import { type Program } from "@glomers/maelstrom";
@@ -88,13 +89,17 @@ Deno.test("TestCluster: a file gives each node and each restart its own variable
   assert.deepEqual(await read("n0"), []);
 });
 
-Deno.test("TestCluster: a timer that never lets time pass fails the test", async () => {
-  const spin: Program = (node) => void node.after(0, () => spin(node));
-  await assert.rejects(
-    new TestCluster(spin).pass(1),
-    /without any time passing/,
-  );
-});
+Deno.test(
+  "TestCluster: a timer that never lets time pass fails the test",
+  needs("slow"),
+  async () => {
+    const spin: Program = (node) => void node.after(0, () => spin(node));
+    await assert.rejects(
+      new TestCluster(spin).pass(1),
+      /without any time passing/,
+    );
+  },
+);
 
 Deno.test("TestCluster: a stub of Date.now applies to the nodes, but a fake Date does not", () => {
   const dateInNode = (): number => {

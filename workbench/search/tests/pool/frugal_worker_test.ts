@@ -5,8 +5,25 @@ import { SeedPool } from "../../pool/seed_pool.ts";
 import { knownFlags, v8Flags } from "../../pool/worker_flags.ts";
 import { needs } from "@glomers/test-support";
 
+/** Collects the arguments of the processes that this thread starts. */
+function watchCommands(): { readonly args: string[] } & Disposable {
+  const real = Deno.Command;
+  const args: string[] = [];
+  const install = (value: unknown): boolean =>
+    Reflect.defineProperty(Deno, "Command", { value });
+  install(
+    class extends real {
+      constructor(command: string | URL, options?: Deno.CommandOptions) {
+        super(command, options);
+        args.push(...options?.args ?? []);
+      }
+    },
+  );
+  return { args, [Symbol.dispose]: () => void install(real) };
+}
+
 Deno.test(
-  "a worker that saves memory performs the same run as any other",
+  "a worker that saves memory has other flags, but performs the same run",
   needs("slow"),
   async () => {
     const program = fileURLToPath(
@@ -22,8 +39,13 @@ Deno.test(
         timeout: 60,
         savesMemory,
       };
+      using commands = watchCommands();
       await using pool = new SeedPool(options);
       const { valid, hash } = await pool.run({ run, want: "hash" });
+      assert.equal(
+        commands.args.some((arg) => arg.includes("--memory-saver-mode")),
+        savesMemory,
+      );
       assert.equal(valid, true);
       hashes.push(hash);
     }
