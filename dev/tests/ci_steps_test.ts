@@ -41,10 +41,14 @@ for (
     ["exit 3", "10 passed, 1 failed, 0 skipped", 1],
   ] as const
 ) {
-  Deno.test(`CI: the run exits with ${code} after ${command}`, () => {
-    const { status, lines } = summarize(command, "echo 10 passed, 0 failed");
-    assert.deepEqual([lines.at(-1), status], [totals, code]);
-  });
+  Deno.test(
+    `CI: the run exits with ${code} after ${command}`,
+    needs("slow"),
+    () => {
+      const { status, lines } = summarize(command, "echo 10 passed, 0 failed");
+      assert.deepEqual([lines.at(-1), status], [totals, code]);
+    },
+  );
 }
 
 Deno.test("CI: a run without tests fails", () => {
@@ -65,7 +69,7 @@ Deno.test("CI: the summary has the times of each step", () => {
 
 Deno.test(
   "CI: steps in the background count, even if they are killed",
-  needs("linux"),
+  needs("slow", "linux"),
   () => {
     const script = `set -uo pipefail; source "$0"
     in_background false 'echo 2 passed, 0 failed'

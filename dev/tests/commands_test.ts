@@ -146,17 +146,21 @@ Deno.test("commands: help fits on one screen", async () => {
   assertSnapshot(import.meta.url, "cli_commands/help", help.out);
 });
 
-Deno.test("commands: in a project, help lists the learner's commands on one screen", async () => {
-  const folder = await Deno.makeTempDir();
-  try {
-    await Deno.writeTextFile(`${folder}/glomers.json`, "{}");
-    const { out } = await execute("glomers.ts", "help", folder);
-    assertOneScreen(out);
-    assertSnapshot(import.meta.url, "cli_commands/help_in_project", out);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+Deno.test(
+  "commands: in a project, help lists the learner's commands on one screen",
+  needs("slow"),
+  async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      await Deno.writeTextFile(`${folder}/glomers.json`, "{}");
+      const { out } = await execute("glomers.ts", "help", folder);
+      assertOneScreen(out);
+      assertSnapshot(import.meta.url, "cli_commands/help_in_project", out);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);
 
 Deno.test("commands: help --all lists every command, and ends with the help of the challenges", async () => {
   const all = await glomers("help", "--all");

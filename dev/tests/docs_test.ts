@@ -208,14 +208,18 @@ async function tenSeeds(code: string, flags: string): Promise<number> {
   return valid;
 }
 
-Deno.test("docs: the library page's store is valid on lin-kv and invalid on seq-kv", async () => {
-  const flags = "-w lin-kv --node-count 3 --rate 20 --time-limit 10 " +
-    "--nemesis-interval 2 --nemesis partition,kill";
-  const code = codeOf("docs/library.md", "my_store.ts");
-  assert.equal(await tenSeeds(code, flags), 10);
-  const stale = code.replace("node.linKv", "node.seqKv");
-  assert.ok(await tenSeeds(stale, flags) < 5);
-});
+Deno.test(
+  "docs: the library page's store is valid on lin-kv and invalid on seq-kv",
+  needs("slow"),
+  async () => {
+    const flags = "-w lin-kv --node-count 3 --rate 20 --time-limit 10 " +
+      "--nemesis-interval 2 --nemesis partition,kill";
+    const code = codeOf("docs/library.md", "my_store.ts");
+    assert.equal(await tenSeeds(code, flags), 10);
+    const stale = code.replace("node.linKv", "node.seqKv");
+    assert.ok(await tenSeeds(stale, flags) < 5);
+  },
+);
 
 Deno.test("docs: the table of results has the real columns and challenge names", () => {
   const [head, , ...runs] = blocks("docs/solutions.md", "text")[0].trimEnd()
@@ -526,53 +530,57 @@ Deno.test("docs: every command exists and accepts its flags", () => {
   assert.ok(count > 40, `only ${count} commands were found`);
 });
 
-Deno.test("docs: the documented runs of the solutions are valid for two seconds", async () => {
-  const scripts = new Map([
-    ["echo", "echo.ts"],
-    ["unique-ids", "unique_ids.ts"],
-    ["broadcast", "broadcast.ts"],
-    ["g-set", "beyond/g_set.ts"],
-    ["g-counter", "counter.ts"],
-    ["pn-counter", "counter.ts"],
-    ["kafka", "kafka.ts"],
-    ["lin-kv", "beyond/lin_kv.ts"],
-    ["txn-rw-register", "txn.ts"],
-    ["txn-list-append", "beyond/list_append.ts"],
-  ]);
-  let count = 0;
-  for (const page of pages) {
-    // These pages demonstrate failures.
-    const failing = ["data/limits", "data/scenarios", "data/ladder"];
-    if (failing.some((pageName) => page === `docs/${pageName}.md`)) continue;
-    const simulated = commandsOn(page).flatMap(([, command, ...flags]) =>
-      // Commands with a custom nemesis have their own test.
-      command === "simulate" &&
-        flags.filter((arg) => arg.endsWith(".ts")).length === 1
-        ? [parseSimulateOptions(withScripts(page, flags))]
-        : []
-    );
-    const tested = runsOn(page).map((flags) => parseTestOptions(flags));
-    for (const options of [...simulated, ...tested]) {
-      const script = scripts.get(options.workload);
-      const own = "program" in options ? `${options.program}` : options.bin;
-      const isOurs = own === "-" || own.endsWith(`/${script}`);
-      if (script === undefined || !isOurs) continue;
-      // The example of write skew is meant to fail.
-      if ("seed" in options && options.seed === "doctors/1") continue;
-      count++;
-      const { default: program }: { default: Program } = await import(
-        `${root}${script}`
+Deno.test(
+  "docs: the documented runs of the solutions are valid for two seconds",
+  needs("slow"),
+  async () => {
+    const scripts = new Map([
+      ["echo", "echo.ts"],
+      ["unique-ids", "unique_ids.ts"],
+      ["broadcast", "broadcast.ts"],
+      ["g-set", "beyond/g_set.ts"],
+      ["g-counter", "counter.ts"],
+      ["pn-counter", "counter.ts"],
+      ["kafka", "kafka.ts"],
+      ["lin-kv", "beyond/lin_kv.ts"],
+      ["txn-rw-register", "txn.ts"],
+      ["txn-list-append", "beyond/list_append.ts"],
+    ]);
+    let count = 0;
+    for (const page of pages) {
+      // These pages demonstrate failures.
+      const failing = ["data/limits", "data/scenarios", "data/ladder"];
+      if (failing.some((pageName) => page === `docs/${pageName}.md`)) continue;
+      const simulated = commandsOn(page).flatMap(([, command, ...flags]) =>
+        // Commands with a custom nemesis have their own test.
+        command === "simulate" &&
+          flags.filter((arg) => arg.endsWith(".ts")).length === 1
+          ? [parseSimulateOptions(withScripts(page, flags))]
+          : []
       );
-      const { valid, explanation } = await simulate(
-        { ...options, timeLimitSeconds: 2, seed: page },
-        program,
-      );
-      const said = explanation.join("\n");
-      assert.equal(valid, true, `${page}: -w ${options.workload}\n${said}`);
+      const tested = runsOn(page).map((flags) => parseTestOptions(flags));
+      for (const options of [...simulated, ...tested]) {
+        const script = scripts.get(options.workload);
+        const own = "program" in options ? `${options.program}` : options.bin;
+        const isOurs = own === "-" || own.endsWith(`/${script}`);
+        if (script === undefined || !isOurs) continue;
+        // The example of write skew is meant to fail.
+        if ("seed" in options && options.seed === "doctors/1") continue;
+        count++;
+        const { default: program }: { default: Program } = await import(
+          `${root}${script}`
+        );
+        const { valid, explanation } = await simulate(
+          { ...options, timeLimitSeconds: 2, seed: page },
+          program,
+        );
+        const said = explanation.join("\n");
+        assert.equal(valid, true, `${page}: -w ${options.workload}\n${said}`);
+      }
     }
-  }
-  assert.ok(count > 2, `only ${count} runs were found`);
-});
+    assert.ok(count > 2, `only ${count} runs were found`);
+  },
+);
 
 Deno.test("docs: the files in commands exist, unless the reader creates them in mine/", () => {
   for (const page of pages) {
@@ -684,6 +692,10 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
   }
 });
 
-Deno.test("docs: every internal link leads to an existing page and heading", () => {
-  assert.deepEqual(brokenLinks(INSTALLATION, pages), []);
-});
+Deno.test(
+  "docs: every internal link leads to an existing page and heading",
+  needs("slow"),
+  () => {
+    assert.deepEqual(brokenLinks(INSTALLATION, pages), []);
+  },
+);

@@ -150,13 +150,21 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", () =>
-  withMachine(async (machine) => {
-    const { code, out, err } = await runSh(machine, ["1", "--time-limit", "1"]);
-    assert.equal(code, 0, out + err);
-    assert.match(out, /^1 +Echo +valid +\d+ +0\.00/m);
-    assert.ok(!out.includes("\x1b"), "color is for terminals only");
-  }));
+Deno.test(
+  "run.sh: a valid challenge runs as real processes and exits with 0",
+  needs("slow"),
+  () =>
+    withMachine(async (machine) => {
+      const { code, out, err } = await runSh(machine, [
+        "1",
+        "--time-limit",
+        "1",
+      ]);
+      assert.equal(code, 0, out + err);
+      assert.match(out, /^1 +Echo +valid +\d+ +0\.00/m);
+      assert.ok(!out.includes("\x1b"), "color is for terminals only");
+    }),
+);
 
 Deno.test(
   "run.sh: --bin tests another program and explains its failure",
@@ -252,14 +260,18 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1", () =>
-  withMachine(async (machine) => {
-    const path = await machine.script("maelstrom", fakeMaelstrom(false));
-    const { code, out } = await runSh(machine, ["3a", "--maelstrom", path]);
-    assert.equal(code, 1);
-    assert.match(out, /^3a .* invalid +42/m);
-    assert.match(out, /lost: \[9\]/);
-  }));
+Deno.test(
+  "run.sh: an invalid verdict from Maelstrom is shown and exits with 1",
+  needs("slow"),
+  () =>
+    withMachine(async (machine) => {
+      const path = await machine.script("maelstrom", fakeMaelstrom(false));
+      const { code, out } = await runSh(machine, ["3a", "--maelstrom", path]);
+      assert.equal(code, 1);
+      assert.match(out, /^3a .* invalid +42/m);
+      assert.match(out, /lost: \[9\]/);
+    }),
+);
 
 Deno.test(
   "run.sh: Maelstrom's output is shown if it writes no results",
@@ -436,39 +448,43 @@ Deno.test("run.sh: an unsupported platform gets a clear error", () =>
     );
   }));
 
-Deno.test("run.sh: Deno is installed elsewhere if the clone is not writable", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    const { folder } = machine;
-    // Unlike missing permissions, a file in the way also stops the superuser.
-    const blocked = await machine.script("project/.deno", "");
-    await machine.script(
-      "bin/npm",
-      `#!/bin/sh
+Deno.test(
+  "run.sh: Deno is installed elsewhere if the clone is not writable",
+  needs("slow"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      const { folder } = machine;
+      // Unlike missing permissions, a file in the way also stops the superuser.
+      const blocked = await machine.script("project/.deno", "");
+      await machine.script(
+        "bin/npm",
+        `#!/bin/sh
 mkdir -p node_modules/@deno/any
 ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
 `,
-    );
-    const start = (env: Record<string, string>) =>
-      output(command(machine, run, ["1"], { DENO_DIR: "", ...env }));
-    const places: Record<string, Record<string, string>> = {
-      "xdg/glomers": { XDG_CACHE_HOME: `${folder}/xdg`, HOME: folder },
-      ".cache/glomers": { HOME: folder },
-      [`glomers-cache-${Deno.uid()}`]: {
-        XDG_CACHE_HOME: blocked,
-        TMPDIR: folder,
-      },
-    };
-    for (const [place, env] of Object.entries(places)) {
-      const { code, err } = await start(env);
-      assert.equal(code, 0, err);
-      assert.ok(existsSync(join(folder, place, "bin/deno")), place);
-      assert.ok(existsSync(join(folder, place, "cache/gen")), place);
-    }
-    const nowhere = await start({ TMPDIR: blocked });
-    assert.equal(nowhere.code, 2);
-    assert.match(nowhere.err, /XDG_CACHE_HOME/);
-  }));
+      );
+      const start = (env: Record<string, string>) =>
+        output(command(machine, run, ["1"], { DENO_DIR: "", ...env }));
+      const places: Record<string, Record<string, string>> = {
+        "xdg/glomers": { XDG_CACHE_HOME: `${folder}/xdg`, HOME: folder },
+        ".cache/glomers": { HOME: folder },
+        [`glomers-cache-${Deno.uid()}`]: {
+          XDG_CACHE_HOME: blocked,
+          TMPDIR: folder,
+        },
+      };
+      for (const [place, env] of Object.entries(places)) {
+        const { code, err } = await start(env);
+        assert.equal(code, 0, err);
+        assert.ok(existsSync(join(folder, place, "bin/deno")), place);
+        assert.ok(existsSync(join(folder, place, "cache/gen")), place);
+      }
+      const nowhere = await start({ TMPDIR: blocked });
+      assert.equal(nowhere.code, 2);
+      assert.match(nowhere.err, /XDG_CACHE_HOME/);
+    }),
+);
 
 Deno.test(
   "run.sh: a package that cannot be downloaded gives exit code 2",

@@ -124,16 +124,20 @@ Deno.test("cycles: two vertices share a component if and only if they reach each
   }));
 });
 
-Deno.test("cycles: a path of 100,000 transactions does not overflow the stack", () => {
-  const size = 100_000;
-  const edges = Array.from(
-    { length: size },
-    (_, v): Edge => [v, (v + 1) % size, "ww"],
-  );
-  const { cycles } = findCycles(graphOf(size, edges));
-  assert.deepEqual(cycles.map(({ type }) => type), ["G0"]);
-  assert.equal(cycles[0].steps.length, size);
-});
+Deno.test(
+  "cycles: a path of 100,000 transactions does not overflow the stack",
+  needs("slow"),
+  () => {
+    const size = 100_000;
+    const edges = Array.from(
+      { length: size },
+      (_, v): Edge => [v, (v + 1) % size, "ww"],
+    );
+    const { cycles } = findCycles(graphOf(size, edges));
+    assert.deepEqual(cycles.map(({ type }) => type), ["G0"]);
+    assert.equal(cycles[0].steps.length, size);
+  },
+);
 
 Deno.test(
   "cycles: an abandoned search makes the verdict unknown only for models that depend on it",

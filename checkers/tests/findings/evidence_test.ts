@@ -15,7 +15,7 @@ import {
   op,
   transactionHistory,
 } from "@glomers/test-support/histories";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -90,20 +90,24 @@ Deno.test("evidence: a read of nil cannot be linearized after a completed write"
   );
 });
 
-Deno.test("evidence: only the end of a long linearization is kept, and less of it after ten keys", () => {
-  const result = checkLinearizableRegisters(history(
-    ...Array.from({ length: 12 }, (_, key) => [
-      ...Array.from({ length: 1100 }, () => op(0, "write", [key, 1])).flat(),
-      ...op(0, "read", [key, null], [key, 2]),
-    ]).flat(),
-  ));
-  const orders = result.evidence?.map((value) =>
-    value.kind === "linearization" ? value.order.length : 0
-  );
-  assert.deepEqual(orders, [...Array(10).fill(1000), 30, 30]);
-  const { order, omitted } = first(result, "linearization");
-  assert.deepEqual([order.length, omitted, order[999]], [1000, 100, 2198]);
-});
+Deno.test(
+  "evidence: only the end of a long linearization is kept, and less of it after ten keys",
+  needs("slow"),
+  () => {
+    const result = checkLinearizableRegisters(history(
+      ...Array.from({ length: 12 }, (_, key) => [
+        ...Array.from({ length: 1100 }, () => op(0, "write", [key, 1])).flat(),
+        ...op(0, "read", [key, null], [key, 2]),
+      ]).flat(),
+    ));
+    const orders = result.evidence?.map((value) =>
+      value.kind === "linearization" ? value.order.length : 0
+    );
+    assert.deepEqual(orders, [...Array(10).fill(1000), 30, 30]);
+    const { order, omitted } = first(result, "linearization");
+    assert.deepEqual([order.length, omitted, order[999]], [1000, 100, 2198]);
+  },
+);
 
 Deno.test("evidence: the steps of a cycle have keys and values", async (t) => {
   const { anomaly, steps } = first(invalidResults.cycle, "cycle");

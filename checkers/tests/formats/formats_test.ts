@@ -5,7 +5,7 @@ import {
   refusalAt,
   summarizeEvents,
 } from "@glomers/test-support/histories";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -19,34 +19,38 @@ Deno.test("histories: each format's example is detected, whatever the chunk size
   }
 });
 
-Deno.test("histories: a truncated example never yields a partial event", async () => {
-  let compared = 0;
-  for (const { name, example } of formats) {
-    const { history } = await readText(example);
-    const bytes = typeof example === "string"
-      ? new TextEncoder().encode(example)
-      : example;
-    for (let i = 40; i < bytes.length; i++) {
-      let read;
-      try {
-        read = (await readText(bytes.slice(0, i))).history;
-      } catch (error) {
-        if (error instanceof HistoryError) continue;
-        throw error;
+Deno.test(
+  "histories: a truncated example never yields a partial event",
+  needs("slow"),
+  async () => {
+    let compared = 0;
+    for (const { name, example } of formats) {
+      const { history } = await readText(example);
+      const bytes = typeof example === "string"
+        ? new TextEncoder().encode(example)
+        : example;
+      for (let i = 40; i < bytes.length; i++) {
+        let read;
+        try {
+          read = (await readText(bytes.slice(0, i))).history;
+        } catch (error) {
+          if (error instanceof HistoryError) continue;
+          throw error;
+        }
+        // In column and line formats, a truncated last value may still be valid.
+        const whole = read.map((op) => ({ ...op, time: 0 }));
+        if (name === "transaction-lines") continue;
+        assert.deepEqual(
+          whole.slice(0, -1),
+          history.slice(0, whole.length - 1).map((op) => ({ ...op, time: 0 })),
+          `${name} ${i}`,
+        );
+        compared++;
       }
-      // In column and line formats, a truncated last value may still be valid.
-      const whole = read.map((op) => ({ ...op, time: 0 }));
-      if (name === "transaction-lines") continue;
-      assert.deepEqual(
-        whole.slice(0, -1),
-        history.slice(0, whole.length - 1).map((op) => ({ ...op, time: 0 })),
-        `${name} ${i}`,
-      );
-      compared++;
     }
-  }
-  assert.ok(compared > 0, "every truncated example was rejected");
-});
+    assert.ok(compared > 0, "every truncated example was rejected");
+  },
+);
 
 Deno.test("histories: an unknown format name is rejected", async (t) => {
   await wording.rejects(

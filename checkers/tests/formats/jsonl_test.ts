@@ -9,7 +9,7 @@ import {
   readText,
   refusalAt,
 } from "@glomers/test-support/histories";
-import { loadWording, sized } from "@glomers/test-support";
+import { loadWording, needs, sized } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -99,27 +99,31 @@ Deno.test("histories: an endless line is rejected before it exhausts memory", as
   assert.ok(given < 1.1 * MAX_LENGTH);
 });
 
-Deno.test("jsonl: a run's stored history is read back unchanged", async () => {
-  const runs = [
-    "-w broadcast --program broadcast.ts --nemesis partition",
-    "-w unique-ids --program unique_ids.ts",
-    "-w kafka --program kafka.ts",
-    "-w txn-rw-register --program txn.ts --nemesis kill",
-    "-w txn-list-append --program beyond/list_append.ts --p-loss 0.1",
-    "-w pn-counter --program counter.ts",
-    "-w lin-kv --program beyond/lin_kv.ts --nemesis partition",
-  ];
-  const seconds = sized({ quick: 2, full: 5 });
-  for (const run of runs) {
-    const options = parseSimulateOptions(
-      `${run} --node-count 3 --rate 20 --time-limit ${seconds} --nemesis-interval 1`
-        .split(" "),
-    );
-    const { default: program } = await import(`file://${options.program}`);
-    const { history } = await simulate(options, program);
-    const stored = history.map((op) => stringifyJson(op));
-    const read = await readText(stored.map((line) => `${line}\n`).join(""));
-    assert.deepEqual(read.notes, [], run);
-    assert.deepEqual(read.history, stored.map(parseJson), run);
-  }
-});
+Deno.test(
+  "jsonl: a run's stored history is read back unchanged",
+  needs("slow"),
+  async () => {
+    const runs = [
+      "-w broadcast --program broadcast.ts --nemesis partition",
+      "-w unique-ids --program unique_ids.ts",
+      "-w kafka --program kafka.ts",
+      "-w txn-rw-register --program txn.ts --nemesis kill",
+      "-w txn-list-append --program beyond/list_append.ts --p-loss 0.1",
+      "-w pn-counter --program counter.ts",
+      "-w lin-kv --program beyond/lin_kv.ts --nemesis partition",
+    ];
+    const seconds = sized({ quick: 2, full: 5 });
+    for (const run of runs) {
+      const options = parseSimulateOptions(
+        `${run} --node-count 3 --rate 20 --time-limit ${seconds} --nemesis-interval 1`
+          .split(" "),
+      );
+      const { default: program } = await import(`file://${options.program}`);
+      const { history } = await simulate(options, program);
+      const stored = history.map((op) => stringifyJson(op));
+      const read = await readText(stored.map((line) => `${line}\n`).join(""));
+      assert.deepEqual(read.notes, [], run);
+      assert.deepEqual(read.history, stored.map(parseJson), run);
+    }
+  },
+);

@@ -1,6 +1,6 @@
 /** Tests the results, counts and errors of SQL statements as drivers return them. */
 import assert from "node:assert/strict";
-import { searchSeeds, sized } from "@glomers/test-support";
+import { needs, searchSeeds, sized } from "@glomers/test-support";
 import { chunksOf, jsonLines } from "@glomers/test-support/histories";
 import {
   check,
@@ -46,35 +46,42 @@ const SELECT = { op: "SELECT", value: 10 };
 const EMPTY_READS = 810804061;
 
 for (const layout of DRIVER_LAYOUTS) {
-  Deno.test(`SQL drivers: ${layout} gets the verdict of the plain log, after at most one refusal`, async () => {
-    for (
-      const seed of [EMPTY_READS, ...searchSeeds(sized({ quick: 2, full: 40 }))]
-    ) {
-      for (const level of TABLE_LEVELS) {
-        const log = runTable({
-          seed: `${seed}`,
-          level,
-          transactions: 40,
-          keys: 4,
-          sessions: 3,
-          timeouts: 0.05,
-        });
-        const text = driverLog(log, layout);
-        const { valid } = await checked(text).catch((error) => {
-          assert.ok(
-            error instanceof HistoryError && error.suggestions.length > 0,
-            error,
+  Deno.test(
+    `SQL drivers: ${layout} gets the verdict of the plain log, after at most one refusal`,
+    needs("slow"),
+    async () => {
+      for (
+        const seed of [
+          EMPTY_READS,
+          ...searchSeeds(sized({ quick: 2, full: 40 })),
+        ]
+      ) {
+        for (const level of TABLE_LEVELS) {
+          const log = runTable({
+            seed: `${seed}`,
+            level,
+            transactions: 40,
+            keys: 4,
+            sessions: 3,
+            timeouts: 0.05,
+          });
+          const text = driverLog(log, layout);
+          const { valid } = await checked(text).catch((error) => {
+            assert.ok(
+              error instanceof HistoryError && error.suggestions.length > 0,
+              error,
+            );
+            return checked(text, [...GROUPED, ...error.suggestions]);
+          });
+          assert.equal(
+            valid,
+            (await checked(tableLog(log))).valid,
+            `${seed} at ${level}`,
           );
-          return checked(text, [...GROUPED, ...error.suggestions]);
-        });
-        assert.equal(
-          valid,
-          (await checked(tableLog(log))).valid,
-          `${seed} at ${level}`,
-        );
+        }
       }
-    }
-  });
+    },
+  );
 }
 
 Deno.test("SQL drivers: a value that is a list or an object keeps its meaning in any layout", async () => {

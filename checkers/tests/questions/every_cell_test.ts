@@ -14,7 +14,7 @@ import {
   verdictOn,
   withIrrelevantColumns,
 } from "@glomers/test-support/histories";
-import { trials } from "@glomers/test-support";
+import { needs, trials } from "@glomers/test-support";
 import { type EventFields, HistoryError } from "../../formats/format.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
@@ -183,26 +183,30 @@ function isExempt(
     /^(get|SELECT|BEGIN|COMMIT)$/.test(`${op}`);
 }
 
-Deno.test("a changed cell is used, asked about, refused or listed as unused", () =>
-  fc.assert(
-    fc.asyncProperty(logs, async (log) => {
-      fc.pre(isDecided(await verdictOf(log)));
-      const before = contentOf((await normalized(log))!);
-      const row = new Random(log.seed).integer(log.records.length);
-      for (const [field, record] of changesOf(log.records[row])) {
-        if (isExempt(field, record, log)) continue;
-        const changed = { ...log, records: log.records.with(row, record) };
-        const after = await normalized(changed);
-        const isAccountedFor = after === undefined ||
-          listsAsUnused(after, field) ||
-          after.notes.some((note) => note.startsWith("The BEGIN on line")) ||
-          !isDeepStrictEqual(contentOf(after), before) ||
-          !isDecided(await verdictOf(changed));
-        assert(
-          isAccountedFor,
-          `"${field}" is dropped from ${JSON.stringify(record)}`,
-        );
-      }
-    }),
-    trials(150),
-  ));
+Deno.test(
+  "a changed cell is used, asked about, refused or listed as unused",
+  needs("slow"),
+  () =>
+    fc.assert(
+      fc.asyncProperty(logs, async (log) => {
+        fc.pre(isDecided(await verdictOf(log)));
+        const before = contentOf((await normalized(log))!);
+        const row = new Random(log.seed).integer(log.records.length);
+        for (const [field, record] of changesOf(log.records[row])) {
+          if (isExempt(field, record, log)) continue;
+          const changed = { ...log, records: log.records.with(row, record) };
+          const after = await normalized(changed);
+          const isAccountedFor = after === undefined ||
+            listsAsUnused(after, field) ||
+            after.notes.some((note) => note.startsWith("The BEGIN on line")) ||
+            !isDeepStrictEqual(contentOf(after), before) ||
+            !isDecided(await verdictOf(changed));
+          assert(
+            isAccountedFor,
+            `"${field}" is dropped from ${JSON.stringify(record)}`,
+          );
+        }
+      }),
+      trials(150),
+    ),
+);

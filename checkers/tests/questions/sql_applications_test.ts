@@ -1,7 +1,7 @@
 /** Checks the logs of generated applications on a real SQLite. */
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
-import { searchSeeds, sized } from "@glomers/test-support";
+import { needs, searchSeeds, sized } from "@glomers/test-support";
 import {
   checkApplication,
   type Connection,
@@ -27,28 +27,32 @@ function connectionTo(database: DatabaseSync): Connection {
   };
 }
 
-Deno.test("SQL applications: SQLite's log is never Invalid, and one with a dirty read is never Valid", async () => {
-  const folder = Deno.makeTempDirSync();
-  const handles = [0, 1, 2].map(() => new DatabaseSync(`${folder}/test.db`));
-  try {
-    handles[0].exec("PRAGMA journal_mode = WAL");
-    handles[0].exec("CREATE TABLE items (id INTEGER PRIMARY KEY, n INTEGER)");
-    const database = {
-      name: "sqlite",
-      guarantee: "strict-serializable",
-      connections: handles.map(connectionTo),
-    };
-    const outcomes: Outcome[] = [];
-    for (const seed of searchSeeds(sized({ quick: 40, full: 3000 }))) {
-      outcomes.push(await checkApplication(database, `${seed}`));
+Deno.test(
+  "SQL applications: SQLite's log is never Invalid, and one with a dirty read is never Valid",
+  needs("slow"),
+  async () => {
+    const folder = Deno.makeTempDirSync();
+    const handles = [0, 1, 2].map(() => new DatabaseSync(`${folder}/test.db`));
+    try {
+      handles[0].exec("PRAGMA journal_mode = WAL");
+      handles[0].exec("CREATE TABLE items (id INTEGER PRIMARY KEY, n INTEGER)");
+      const database = {
+        name: "sqlite",
+        guarantee: "strict-serializable",
+        connections: handles.map(connectionTo),
+      };
+      const outcomes: Outcome[] = [];
+      for (const seed of searchSeeds(sized({ quick: 40, full: 3000 }))) {
+        outcomes.push(await checkApplication(database, `${seed}`));
+      }
+      // A checker that always answers Unknown must not pass.
+      const share = (test: (outcome: Outcome) => boolean): number =>
+        outcomes.filter(test).length / outcomes.length;
+      assert.ok(share(({ correct }) => correct === true) > 0.4);
+      assert.ok(share(({ planted }) => planted === false) > 0.7);
+    } finally {
+      for (const handle of handles) handle.close();
+      Deno.removeSync(folder, { recursive: true });
     }
-    // A checker that always answers Unknown must not pass.
-    const share = (test: (outcome: Outcome) => boolean): number =>
-      outcomes.filter(test).length / outcomes.length;
-    assert.ok(share(({ correct }) => correct === true) > 0.4);
-    assert.ok(share(({ planted }) => planted === false) > 0.7);
-  } finally {
-    for (const handle of handles) handle.close();
-    Deno.removeSync(folder, { recursive: true });
-  }
-});
+  },
+);

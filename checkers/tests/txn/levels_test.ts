@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Random } from "@glomers/common/random";
-import { searchSeeds, sized } from "@glomers/test-support";
+import { needs, searchSeeds, sized } from "@glomers/test-support";
 import {
   canonical,
   consistencyModelNames,
@@ -45,56 +45,65 @@ function randomHistory(seed: string, write: Write): History {
 }
 
 for (const write of ["w", "append"] as const) {
-  Deno.test(`${write}: each row agrees with a separate check of its level`, () => {
-    const check = checkers[write];
-    const derived = new Set<string>();
-    const disagreements: string[] = [];
-    for (const i of searchSeeds(sized({ quick: 60, full: 3_000 }))) {
-      const seed = `levels ${i}`;
-      const random = new Random(seed);
-      const history = randomHistory(seed, write);
-      const consistencyModels = Array.from(
-        { length: random.pick([1, 1, 1, 2]) },
-        () => random.pick(random.chance(0.7) ? common : consistencyModelNames),
-      );
-      const options = { consistencyModels, allLevels: random.chance(0.25) };
-      const { isolation, ...result } = checkLevels(history, options, check);
-      assert.deepEqual(result, check(history, { consistencyModels }), seed);
-      for (const { level, status, requested } of isolation?.levels ?? []) {
-        const separate = check(history, { consistencyModels: [level] });
-        // A level without dependencies to check follows from a stronger row,
-        // unless the verdict itself is unknown for that reason.
-        const isImplied = !(requested && hasNoDependencies(result)) &&
-          hasNoDependencies(separate) &&
-          isolation?.levels.some((row) =>
-            row.status === "not violated" &&
-            weakerThan([row.level]).has(canonical(level)) &&
-            check(history, { consistencyModels: [row.level] }).valid === true
-          );
-        // Such a level also passes along with another requested one.
-        const isPassed = requested && result.valid === true &&
-          hasNoDependencies(separate);
-        const valid = isImplied || isPassed ? true : separate.valid;
-        const agrees = {
-          "not violated": valid === true,
-          "violated": valid === false,
-          // If another model fails, the initial values are not verified.
-          "unknown": valid === "unknown" ||
-            valid && consistencyModels.length > 1 && result.valid !== true,
-          "not checked": !options.allLevels,
-        }[status];
-        if (!agrees) {
-          disagreements.push(
-            `${seed}, ${consistencyModels}: ${level} is ${status}, not ${valid}`,
-          );
+  Deno.test(
+    `${write}: each row agrees with a separate check of its level`,
+    needs("slow"),
+    () => {
+      const check = checkers[write];
+      const derived = new Set<string>();
+      const disagreements: string[] = [];
+      for (const i of searchSeeds(sized({ quick: 60, full: 3_000 }))) {
+        const seed = `levels ${i}`;
+        const random = new Random(seed);
+        const history = randomHistory(seed, write);
+        const consistencyModels = Array.from(
+          { length: random.pick([1, 1, 1, 2]) },
+          () =>
+            random.pick(random.chance(0.7) ? common : consistencyModelNames),
+        );
+        const options = { consistencyModels, allLevels: random.chance(0.25) };
+        const { isolation, ...result } = checkLevels(history, options, check);
+        assert.deepEqual(result, check(history, { consistencyModels }), seed);
+        for (const { level, status, requested } of isolation?.levels ?? []) {
+          const separate = check(history, { consistencyModels: [level] });
+          // A level without dependencies to check follows from a stronger row,
+          // unless the verdict itself is unknown for that reason.
+          const isImplied = !(requested && hasNoDependencies(result)) &&
+            hasNoDependencies(separate) &&
+            isolation?.levels.some((row) =>
+              row.status === "not violated" &&
+              weakerThan([row.level]).has(canonical(level)) &&
+              check(history, { consistencyModels: [row.level] }).valid === true
+            );
+          // Such a level also passes along with another requested one.
+          const isPassed = requested && result.valid === true &&
+            hasNoDependencies(separate);
+          const valid = isImplied || isPassed ? true : separate.valid;
+          const agrees = {
+            "not violated": valid === true,
+            "violated": valid === false,
+            // If another model fails, the initial values are not verified.
+            "unknown": valid === "unknown" ||
+              valid && consistencyModels.length > 1 && result.valid !== true,
+            "not checked": !options.allLevels,
+          }[status];
+          if (!agrees) {
+            disagreements.push(
+              `${seed}, ${consistencyModels}: ${level} is ${status}, not ${valid}`,
+            );
+          }
+          if (!requested && !options.allLevels) {
+            derived.add(
+              `${level} ${status}`,
+            );
+          }
         }
-        if (!requested && !options.allLevels) derived.add(`${level} ${status}`);
       }
-    }
-    assert.deepEqual(disagreements, []);
-    for (const level of common) {
-      assert.ok(derived.has(`${level} violated`), level);
-      assert.ok(derived.has(`${level} not violated`), level);
-    }
-  });
+      assert.deepEqual(disagreements, []);
+      for (const level of common) {
+        assert.ok(derived.has(`${level} violated`), level);
+        assert.ok(derived.has(`${level} not violated`), level);
+      }
+    },
+  );
 }

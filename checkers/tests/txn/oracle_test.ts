@@ -8,7 +8,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { sized, triedSeeds } from "@glomers/test-support";
+import { needs, sized, triedSeeds } from "@glomers/test-support";
 
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);
 const writes = ["append", "w"] as const;
@@ -32,26 +32,32 @@ const weaker: readonly (readonly [OracleModel, OracleModel])[] = [
 ];
 
 for (const write of writes) {
-  Deno.test(`oracle: a history that a model allows is also allowed by weaker models (${write})`, () => {
-    const counts = new Map<OracleModel, number>();
-    for (const seed of seeds) {
-      const history = randomTransactions(seed, write);
-      const allowed = new Set(
-        oracleModels.filter((model) => isAllowed(history, model)),
-      );
-      for (const model of allowed) {
-        counts.set(model, (counts.get(model) ?? 0) + 1);
+  Deno.test(
+    `oracle: a history that a model allows is also allowed by weaker models (${write})`,
+    needs("slow"),
+    () => {
+      const counts = new Map<OracleModel, number>();
+      for (const seed of seeds) {
+        const history = randomTransactions(seed, write);
+        const allowed = new Set(
+          oracleModels.filter((model) => isAllowed(history, model)),
+        );
+        for (const model of allowed) {
+          counts.set(model, (counts.get(model) ?? 0) + 1);
+        }
+        for (const [strong, weak] of weaker) {
+          if (!allowed.has(strong)) continue;
+          assert.ok(allowed.has(weak), `${seed}: ${strong}, but not ${weak}`);
+        }
       }
       for (const [strong, weak] of weaker) {
-        if (!allowed.has(strong)) continue;
-        assert.ok(allowed.has(weak), `${seed}: ${strong}, but not ${weak}`);
+        const [few, many] = [strong, weak].map((model) =>
+          counts.get(model) ?? 0
+        );
+        assert.ok(0 < few && few <= many && many < seeds.length);
       }
-    }
-    for (const [strong, weak] of weaker) {
-      const [few, many] = [strong, weak].map((model) => counts.get(model) ?? 0);
-      assert.ok(0 < few && few <= many && many < seeds.length);
-    }
-  });
+    },
+  );
 
   Deno.test(`oracle: Cerone's definition of snapshot isolation agrees with the operational definition (${write})`, () => {
     for (const seed of seeds.slice(0, sized({ quick: 10, full: Infinity }))) {

@@ -36,30 +36,40 @@ async function checkLog(
   return result;
 }
 
-Deno.test("rows: the verdicts agree with the oracle, and the findings with the log", async () => {
-  const counts = { true: 0, false: 0, unknown: 0 };
-  const goal = sized({ quick: 60, full: 10_000 });
-  for (let i = 0; counts.true + counts.false < goal; i++) {
-    const seed = searchSeed(`rows/${i}`);
-    const { log, model, startsEmpty, isValid } = tableCase(seed);
-    const text = tableLog(log);
-    const result = await checkLog(text, model, startsEmpty ? null : undefined);
-    counts[`${result.valid}`]++;
-    const provesNothing = /empty-transaction-graph|nothing-succeeded/.test(
-      `${anomalyTypes(result)}`,
+Deno.test(
+  "rows: the verdicts agree with the oracle, and the findings with the log",
+  needs("slow"),
+  async () => {
+    const counts = { true: 0, false: 0, unknown: 0 };
+    const goal = sized({ quick: 60, full: 10_000 });
+    for (let i = 0; counts.true + counts.false < goal; i++) {
+      const seed = searchSeed(`rows/${i}`);
+      const { log, model, startsEmpty, isValid } = tableCase(seed);
+      const text = tableLog(log);
+      const result = await checkLog(
+        text,
+        model,
+        startsEmpty ? null : undefined,
+      );
+      counts[`${result.valid}`]++;
+      const provesNothing = /empty-transaction-graph|nothing-succeeded/.test(
+        `${anomalyTypes(result)}`,
+      );
+      const valid = result.valid === "unknown" && provesNothing || result.valid;
+      assert.equal(
+        valid,
+        isValid,
+        `${seed}, ${model}, ${
+          startsEmpty ? "empty" : "unknown"
+        } start\n${text}`,
+      );
+    }
+    assert.ok(
+      counts.false > goal / 5 && counts.unknown < goal / 5,
+      JSON.stringify(counts),
     );
-    const valid = result.valid === "unknown" && provesNothing || result.valid;
-    assert.equal(
-      valid,
-      isValid,
-      `${seed}, ${model}, ${startsEmpty ? "empty" : "unknown"} start\n${text}`,
-    );
-  }
-  assert.ok(
-    counts.false > goal / 5 && counts.unknown < goal / 5,
-    JSON.stringify(counts),
-  );
-});
+  },
+);
 
 for (const level of TABLE_LEVELS) {
   Deno.test(`rows: a long log with timeouts satisfies ${level}`, async () => {
@@ -120,22 +130,26 @@ Deno.test("rows: an order is found that is far from that of the commits", async 
   }
 });
 
-Deno.test("rows: an unknown verdict says which levels are decided", async () => {
-  const log = Deno.readTextFileSync(
-    new URL("postgres_log.csv", import.meta.url),
-  );
-  const history = await readHistory(chunksOf(log), { map: TABLE_ENTRIES });
-  const { valid, notes = [] } = withDeadline(
-    () => true,
-    () =>
-      check(history, "rw-register", { consistencyModels: ["serializable"] }),
-  );
-  assert.equal(valid, "unknown");
-  assert.match(
-    notes[0],
-    /satisfy snapshot-isolation.*violate strict-serializable/,
-  );
-});
+Deno.test(
+  "rows: an unknown verdict says which levels are decided",
+  needs("slow"),
+  async () => {
+    const log = Deno.readTextFileSync(
+      new URL("postgres_log.csv", import.meta.url),
+    );
+    const history = await readHistory(chunksOf(log), { map: TABLE_ENTRIES });
+    const { valid, notes = [] } = withDeadline(
+      () => true,
+      () =>
+        check(history, "rw-register", { consistencyModels: ["serializable"] }),
+    );
+    assert.equal(valid, "unknown");
+    assert.match(
+      notes[0],
+      /satisfy snapshot-isolation.*violate strict-serializable/,
+    );
+  },
+);
 
 Deno.test("rows: more deletes than inserts are refuted in a long log", async () => {
   const log = Array.from({ length: 101 }, (_, i): TableTransaction => {

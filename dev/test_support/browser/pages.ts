@@ -33,7 +33,7 @@ export async function show(
   });
 }
 
-/** Defines a browser test, which is ignored if Chromium is missing. */
+/** Defines a browser test, which is slow, and is ignored if Chromium is missing. */
 export function testPage(
   name: string,
   perform: (t: Deno.TestContext) => Promise<void>,
@@ -41,7 +41,7 @@ export function testPage(
 ): void {
   Deno.test({
     name,
-    ignore: ignore || needs("chromium").ignore,
+    ignore: ignore || needs("slow", "chromium").ignore,
     fn: locatedAtCaller(perform),
     // The shared browser outlives the test.
     sanitizeOps: false,

@@ -31,7 +31,7 @@ export function compiled(name: string): string {
   return executable;
 }
 
-/** Registers a test that traces a C program. */
+/** Registers a test that traces a C program. Compiling it makes the test slow. */
 export function testWithC(
   name: string,
   fn: () => Promise<void>,
@@ -39,7 +39,7 @@ export function testWithC(
 ): void {
   Deno.test(
     name,
-    ignore ? { ignore } : needs("linux-x64", "cc"),
+    ignore ? { ignore } : needs("slow", "linux-x64", "cc"),
     locatedAtCaller(fn),
   );
 }

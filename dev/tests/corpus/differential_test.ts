@@ -19,7 +19,7 @@ import {
 } from "@glomers/test-support/histories";
 import { historyCases } from "./cases.ts";
 import { type HistoryCase, historyCase } from "./history_case.ts";
-import { triedOf } from "@glomers/test-support";
+import { needs, triedOf } from "@glomers/test-support";
 
 function read({ content }: HistoryCase): Promise<ReadHistory> {
   return readHistory(new Blob([content().slice()]).stream());
@@ -41,31 +41,35 @@ function assertTableAgrees(
   );
 }
 
-Deno.test("the command, the library and the columnar path agree on the corpus", async () => {
-  const columnarVerdicts = new Set<CheckResult["valid"]>();
-  // Every sample needs histories that are checked in columns.
-  const registers = historyCases.filter(({ name }) =>
-    /^models\/cas.register/.test(name)
-  );
-  for (const member of new Set([...triedOf(historyCases), ...registers])) {
-    const { name, model } = member;
-    const { result, options, json, isColumnar } = await member.run();
-    const library = check(await read(member), model, options);
-    // The library receives the fallback level, so it has no fallback to report.
-    const notes = result.notes?.filter((note) =>
-      !note.startsWith("The history has no real-time order")
+Deno.test(
+  "the command, the library and the columnar path agree on the corpus",
+  needs("slow"),
+  async () => {
+    const columnarVerdicts = new Set<CheckResult["valid"]>();
+    // Every sample needs histories that are checked in columns.
+    const registers = historyCases.filter(({ name }) =>
+      /^models\/cas.register/.test(name)
     );
-    assert.deepEqual(
-      { name, ...library, notes: library.notes ?? [] },
-      { name, ...result, notes: notes ?? [] },
-    );
-    assert.equal(json.valid, library.valid, name);
-    assert.deepEqual(json.findings, library.explanation ?? [], name);
-    assertTableAgrees(library, name);
-    if (isColumnar) columnarVerdicts.add(result.valid);
-  }
-  assert.ok(columnarVerdicts.has(true) && columnarVerdicts.has(false));
-});
+    for (const member of new Set([...triedOf(historyCases), ...registers])) {
+      const { name, model } = member;
+      const { result, options, json, isColumnar } = await member.run();
+      const library = check(await read(member), model, options);
+      // The library receives the fallback level, so it has no fallback to report.
+      const notes = result.notes?.filter((note) =>
+        !note.startsWith("The history has no real-time order")
+      );
+      assert.deepEqual(
+        { name, ...library, notes: library.notes ?? [] },
+        { name, ...result, notes: notes ?? [] },
+      );
+      assert.equal(json.valid, library.valid, name);
+      assert.deepEqual(json.findings, library.explanation ?? [], name);
+      assertTableAgrees(library, name);
+      if (isColumnar) columnarVerdicts.add(result.valid);
+    }
+    assert.ok(columnarVerdicts.has(true) && columnarVerdicts.has(false));
+  },
+);
 
 Deno.test("the command and the library agree on a model with its own partition", async () => {
   const path = Deno.makeTempFileSync({ suffix: ".mjs" });

@@ -208,35 +208,39 @@ testPackage("package: the README's links resolve within it", async () => {
   assert.deepEqual(brokenLinks(own, ["README.md"]), []);
 });
 
-Deno.test("package: it includes the polyfills that Node.js 20 needs", () => {
-  const brought = Deno.readTextFileSync(
-    new URL("workbench/bundles/older_engines.ts", root),
-  );
-  const kebab = (name: string) =>
-    name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
-  const used = new Set<string>();
-  const sources = ["lib/", "checkers/", "workbench/"].flatMap(modulesBelow)
-    .filter((path) => !path.includes("/tests/"));
-  for (const name of sources) {
-    const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
-    const methods = [
-      /\.(getOrInsert|getOrInsertComputed)\(/g,
-      /\.(union|intersection|difference|symmetricDifference|isSubsetOf|isSupersetOf|isDisjointFrom)\(/g,
-      /\b((?:Map|Object)\.groupBy)\(/g,
-      /\b(?:Promise|Array|RegExp|Math|Error|Iterator)\.(withResolvers|try|fromAsync|escape|sumPrecise|isError|from|concat|zip)\(/g,
-      /\.(?:entries|values|keys)\(\)\s*\.(\w+)\(/g,
-      /\.matchAll\([^()]*\)\s*\.(\w+)\(/g,
-    ].flatMap((pattern) => [...code.matchAll(pattern)]);
-    for (const [text, name] of methods) {
-      if (!/^(Array|Object)\.from\(/.test(text)) used.add(name);
+Deno.test(
+  "package: it includes the polyfills that Node.js 20 needs",
+  needs("slow"),
+  () => {
+    const brought = Deno.readTextFileSync(
+      new URL("workbench/bundles/older_engines.ts", root),
+    );
+    const kebab = (name: string) =>
+      name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
+    const used = new Set<string>();
+    const sources = ["lib/", "checkers/", "workbench/"].flatMap(modulesBelow)
+      .filter((path) => !path.includes("/tests/"));
+    for (const name of sources) {
+      const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
+      const methods = [
+        /\.(getOrInsert|getOrInsertComputed)\(/g,
+        /\.(union|intersection|difference|symmetricDifference|isSubsetOf|isSupersetOf|isDisjointFrom)\(/g,
+        /\b((?:Map|Object)\.groupBy)\(/g,
+        /\b(?:Promise|Array|RegExp|Math|Error|Iterator)\.(withResolvers|try|fromAsync|escape|sumPrecise|isError|from|concat|zip)\(/g,
+        /\.(?:entries|values|keys)\(\)\s*\.(\w+)\(/g,
+        /\.matchAll\([^()]*\)\s*\.(\w+)\(/g,
+      ].flatMap((pattern) => [...code.matchAll(pattern)]);
+      for (const [text, name] of methods) {
+        if (!/^(Array|Object)\.from\(/.test(text)) used.add(name);
+      }
     }
-  }
-  assert.ok(used.has("getOrInsertComputed") && used.has("union"));
-  assert.deepEqual(
-    [...used].filter((name) => !brought.includes(`/${kebab(name)}.js"`)),
-    [],
-  );
-});
+    assert.ok(used.has("getOrInsertComputed") && used.has("union"));
+    assert.deepEqual(
+      [...used].filter((name) => !brought.includes(`/${kebab(name)}.js"`)),
+      [],
+    );
+  },
+);
 
 /** Serves the package, the trial script, its input files and an HTML page. */
 function serve(folder: string, html: string): Deno.HttpServer<Deno.NetAddr> {

@@ -114,40 +114,55 @@ Deno.test("publishing: a dry run succeeds and excludes tests and tools", async (
   assert.deepEqual(files.filter((file) => /^(tests|dev)\//.test(file)), []);
 });
 
-Deno.test("examples: every public symbol and every type that it uses is documented", async () => {
-  const { success, text } = await deno("doc", "--lint", ...entries);
-  assert.ok(success, text);
-});
+Deno.test(
+  "examples: every public symbol and every type that it uses is documented",
+  needs("slow"),
+  async () => {
+    const { success, text } = await deno("doc", "--lint", ...entries);
+    assert.ok(success, text);
+  },
+);
 
-Deno.test("examples: every public function, class and method has an example", async () => {
-  const examples = examplesOf(await documentation());
-  const without = [...examples].filter(([, codes]) => codes.length === 0);
-  assert.deepEqual(without.map(([name]) => name), []);
-  assert.ok(examples.has("Node.rpc") && examples.has("PortableCluster.call"));
-});
+Deno.test(
+  "examples: every public function, class and method has an example",
+  needs("slow"),
+  async () => {
+    const examples = examplesOf(await documentation());
+    const without = [...examples].filter(([, codes]) => codes.length === 0);
+    assert.deepEqual(without.map(([name]) => name), []);
+    assert.ok(examples.has("Node.rpc") && examples.has("PortableCluster.call"));
+  },
+);
 
-Deno.test("docs: docs/library.md matches the library's exports", async () => {
-  const { nodes } = await documentation();
-  const known = Object.values(nodes).flatMap(({ symbols }) =>
-    symbols.flatMap(({ name, declarations }) => [
-      name,
-      ...declarations.flatMap(({ def }) =>
-        [...def?.methods ?? [], ...def?.properties ?? []]
-          .map((member) => `${name}.${member.name}`)
-      ),
-    ])
-  ).map((name) => name.replace(/^NodeCore\./, "Node."));
-  const page = Deno.readTextFileSync(path("docs/library.md"));
-  const named = [
-    ...page.matchAll(/^\| \[?`([\w.]+)`|`((?:node|cluster)\.\w+)`/gm),
-  ]
-    .map(([, first, other]) => first ?? other)
-    .map((name) =>
-      name.replace(/^node\./, "Node.").replace(/^cluster\./, "PortableCluster.")
-    );
-  assert.ok(named.length > 30, `only ${named}`);
-  assert.deepEqual(named.filter((name) => !known.includes(name)), []);
-});
+Deno.test(
+  "docs: docs/library.md matches the library's exports",
+  needs("slow"),
+  async () => {
+    const { nodes } = await documentation();
+    const known = Object.values(nodes).flatMap(({ symbols }) =>
+      symbols.flatMap(({ name, declarations }) => [
+        name,
+        ...declarations.flatMap(({ def }) =>
+          [...def?.methods ?? [], ...def?.properties ?? []]
+            .map((member) => `${name}.${member.name}`)
+        ),
+      ])
+    ).map((name) => name.replace(/^NodeCore\./, "Node."));
+    const page = Deno.readTextFileSync(path("docs/library.md"));
+    const named = [
+      ...page.matchAll(/^\| \[?`([\w.]+)`|`((?:node|cluster)\.\w+)`/gm),
+    ]
+      .map(([, first, other]) => first ?? other)
+      .map((name) =>
+        name.replace(/^node\./, "Node.").replace(
+          /^cluster\./,
+          "PortableCluster.",
+        )
+      );
+    assert.ok(named.length > 30, `only ${named}`);
+    assert.deepEqual(named.filter((name) => !known.includes(name)), []);
+  },
+);
 
 Deno.test("examples: a symbol without an example is detected", () => {
   const tag = { kind: "example", doc: "```ts\nf();\n```" };

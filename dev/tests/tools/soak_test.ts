@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { soak, type SoakSubject } from "../../tools/soak.ts";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { captured } from "@glomers/test-support/system";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -29,23 +29,27 @@ Deno.test("soak: a correct solution passes", async () => {
   assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
 });
 
-Deno.test("soak: a failing program is reported with a command that replays the failure", async () => {
-  const { code, text } = await output({
-    ...ids,
-    name: "forgetful",
-    program: `${root}dev/test_support/nodes/forgetful.ts`,
-    flags: "-w broadcast",
-    faults: ["partition", "one-way"],
-  }, 7);
-  assert.equal(code, 1, text);
-  assert.match(text, /forgetful .*\b1\/1\b/);
-  assert.match(text, /\nforgetful, network:\n.*\blost\b/);
-  const [, replay] = /run\.sh simulate (.*)/
-    .exec(text) ?? assert.fail(text);
-  const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
-  assert.match(seed, /^test\/\d$/);
-  assert.match(`${journalHash}`, /^[0-9a-f]{16}$/);
-});
+Deno.test(
+  "soak: a failing program is reported with a command that replays the failure",
+  needs("slow"),
+  async () => {
+    const { code, text } = await output({
+      ...ids,
+      name: "forgetful",
+      program: `${root}dev/test_support/nodes/forgetful.ts`,
+      flags: "-w broadcast",
+      faults: ["partition", "one-way"],
+    }, 7);
+    assert.equal(code, 1, text);
+    assert.match(text, /forgetful .*\b1\/1\b/);
+    assert.match(text, /\nforgetful, network:\n.*\blost\b/);
+    const [, replay] = /run\.sh simulate (.*)/
+      .exec(text) ?? assert.fail(text);
+    const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
+    assert.match(seed, /^test\/\d$/);
+    assert.match(`${journalHash}`, /^[0-9a-f]{16}$/);
+  },
+);
 
 Deno.test("soak: a program that never recovers fails only if recovery is required", async () => {
   const tired = {

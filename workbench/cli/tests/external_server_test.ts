@@ -82,11 +82,15 @@ Deno.test(
   },
 );
 
-Deno.test("external server: a password on the command line is refused", async () => {
-  const output = await outputOf(
-    "-w echo --env URL=db://me:swordfish@localhost",
-    2,
-  );
-  assertMentions(output, "password");
-  assert.doesNotMatch(output, /swordfish/);
-});
+Deno.test(
+  "external server: a password on the command line is refused",
+  needs("slow"),
+  async () => {
+    const output = await outputOf(
+      "-w echo --env URL=db://me:swordfish@localhost",
+      2,
+    );
+    assertMentions(output, "password");
+    assert.doesNotMatch(output, /swordfish/);
+  },
+);

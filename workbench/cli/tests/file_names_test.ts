@@ -140,15 +140,19 @@ function assertReplays(args: readonly string[]): void {
 }
 
 for (const flag of ["program", "workload", "latency-dist", "nemesis"]) {
-  Deno.test(`file names: a replay command keeps the path of --${flag}`, () => {
-    for (const name of AWKWARD_NAMES) {
-      assertReplays([`--${flag}=./${name}.ts`]);
-      assertReplays([`--${flag}=./${name}/file.ts`]);
-    }
-  });
+  Deno.test(
+    `file names: a replay command keeps the path of --${flag}`,
+    needs("slow"),
+    () => {
+      for (const name of AWKWARD_NAMES) {
+        assertReplays([`--${flag}=./${name}.ts`]);
+        assertReplays([`--${flag}=./${name}/file.ts`]);
+      }
+    },
+  );
 }
 
-Deno.test("file names: a replay command keeps free text", () => {
+Deno.test("file names: a replay command keeps free text", needs("slow"), () => {
   for (const text of [...AWKWARD_NAMES, "", "two\nlines"]) {
     assertReplays([`--seed=${text}`]);
   }

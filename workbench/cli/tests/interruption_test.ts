@@ -78,19 +78,23 @@ for (
     "simulate --seeds 1000000",
   ]
 ) {
-  Deno.test(`Ctrl-C: ${command} prints the summary of a clean search`, () =>
-    withStore(files, async (folder) => {
-      const { code, json } = await interrupt(
-        folder,
-        `${command} --node-count 1`,
-        /./,
-      );
-      assert.deepEqual([code, json.valid, json.interrupted], [
-        130,
-        "unknown",
-        true,
-      ]);
-    }));
+  Deno.test(
+    `Ctrl-C: ${command} prints the summary of a clean search`,
+    needs("slow"),
+    () =>
+      withStore(files, async (folder) => {
+        const { code, json } = await interrupt(
+          folder,
+          `${command} --node-count 1`,
+          /./,
+        );
+        assert.deepEqual([code, json.valid, json.interrupted], [
+          130,
+          "unknown",
+          true,
+        ]);
+      }),
+  );
 }
 
 Deno.test(

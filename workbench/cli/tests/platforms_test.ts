@@ -44,7 +44,7 @@ for (
   });
 }
 
-Deno.test("without a shell, check gives its verdict", () => {
+Deno.test("without a shell, check gives its verdict", needs("slow"), () => {
   const { status, stderr } = runWithoutShell(
     "check ~/examples/doctors.jsonl --consistency-models read-committed",
   );

@@ -84,14 +84,18 @@ const replayOf = (out: string) =>
   out.split("\n").findLast((line) => line.startsWith("replay it:"))
     ?.split("simulate ")[1] ?? assert.fail(out);
 
-Deno.test("simulate: a search without failures exits with 0", async () => {
-  const { code, out } = await inProcesses(
-    `-w echo --program ${root}echo.ts --node-count 2 --time-limit 2 --seeds 6 --jobs 1 --json`,
-  );
-  assert.equal(code, 0, out);
-  const { valid, stories, cells: [{ seeds, failed }] } = JSON.parse(out);
-  assert.deepEqual([valid, stories, seeds, failed], [true, [], 6, 0]);
-});
+Deno.test(
+  "simulate: a search without failures exits with 0",
+  needs("slow"),
+  async () => {
+    const { code, out } = await inProcesses(
+      `-w echo --program ${root}echo.ts --node-count 2 --time-limit 2 --seeds 6 --jobs 1 --json`,
+    );
+    assert.equal(code, 0, out);
+    const { valid, stories, cells: [{ seeds, failed }] } = JSON.parse(out);
+    assert.deepEqual([valid, stories, seeds, failed], [true, [], 6, 0]);
+  },
+);
 
 Deno.test("simulate: a nemesis that cannot inject its fault is reported once", async () => {
   const { code, out } = await simulate(
@@ -189,27 +193,34 @@ Deno.test("simulate: a replay leaves a store folder as a real run does", async (
   ) assert.ok(files.includes(name), `${name} is not in ${files}`);
 });
 
-Deno.test("simulate: --shrink finds a small run with the same failure", async () => {
-  const { code, out } = await simulate(`${FAILING} --seed base/1 ${SHRINK}`);
-  assert.equal(code, 1, out);
-  const small = replayOf(out);
-  assert.match(small, /--keep-ops/);
-  // The random loss has become a step of a stored script.
-  assert.match(small, /--fault-script .+faults\.jsonl/);
-  assert.doesNotMatch(small, /--p-loss/);
-  const replay = await simulate(small);
-  assert.equal(replay.code, 1, replay.out);
-  assert.match(replay.out, /^lost\b/);
-  const kept = /--keep-ops (\S+)/.exec(small)?.[1] ?? "";
-  assert.ok(kept.split(",").length <= 3, `kept ${kept}`);
-});
+Deno.test(
+  "simulate: --shrink finds a small run with the same failure",
+  needs("slow"),
+  async () => {
+    const { code, out } = await simulate(`${FAILING} --seed base/1 ${SHRINK}`);
+    assert.equal(code, 1, out);
+    const small = replayOf(out);
+    assert.match(small, /--keep-ops/);
+    // The random loss has become a step of a stored script.
+    assert.match(small, /--fault-script .+faults\.jsonl/);
+    assert.doesNotMatch(small, /--p-loss/);
+    const replay = await simulate(small);
+    assert.equal(replay.code, 1, replay.out);
+    assert.match(replay.out, /^lost\b/);
+    const kept = /--keep-ops (\S+)/.exec(small)?.[1] ?? "";
+    assert.ok(kept.split(",").length <= 3, `kept ${kept}`);
+  },
+);
 
-Deno.test("simulate: --shrink removes steps of a fault script and prints the remaining steps", async () => {
-  const folder = await Deno.makeTempDir();
-  const file = `${folder}/faults.jsonl`;
-  await Deno.writeTextFile(
-    file,
-    `{"at":100,"do":"pause","node":"n1"}
+Deno.test(
+  "simulate: --shrink removes steps of a fault script and prints the remaining steps",
+  needs("slow"),
+  async () => {
+    const folder = await Deno.makeTempDir();
+    const file = `${folder}/faults.jsonl`;
+    await Deno.writeTextFile(
+      file,
+      `{"at":100,"do":"pause","node":"n1"}
 {"at":200,"do":"resume","node":"n1"}
 {"at":0,"do":"drop","message":23}
 {"at":900,"do":"skew","node":"n2","by":-500}
@@ -217,24 +228,25 @@ Deno.test("simulate: --shrink removes steps of a fault script and prints the rem
 {"at":950,"do":"cut","link":["n0","n1"]}
 {"at":951,"do":"heal","link":["n0","n1"]}
 `,
-  );
-  try {
-    const { code, json } = await simulateJson(
-      `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3 ` +
-        `--rate 10 --time-limit 3 --seed hand ${SHRINK} --fault-script ${file}`,
     );
-    assert.equal(code, 1);
-    const { file: name, text: script } = json.faultScript;
-    assert.equal(name, `${folder}/faults.shrunk.jsonl`);
-    assert.match(script, /^\{"at":[\d.]+,"do":"drop","message":\d+\}\n$/);
-    await Deno.writeTextFile(name, script);
-    const replay = await simulate(json.replay.split("simulate ")[1]);
-    assert.equal(replay.code, 1, replay.out);
-    assert.doesNotMatch(replay.out, /--journal-hash/);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+    try {
+      const { code, json } = await simulateJson(
+        `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3 ` +
+          `--rate 10 --time-limit 3 --seed hand ${SHRINK} --fault-script ${file}`,
+      );
+      assert.equal(code, 1);
+      const { file: name, text: script } = json.faultScript;
+      assert.equal(name, `${folder}/faults.shrunk.jsonl`);
+      assert.match(script, /^\{"at":[\d.]+,"do":"drop","message":\d+\}\n$/);
+      await Deno.writeTextFile(name, script);
+      const replay = await simulate(json.replay.split("simulate ")[1]);
+      assert.equal(replay.code, 1, replay.out);
+      assert.doesNotMatch(replay.out, /--journal-hash/);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);
 
 Deno.test(
   "simulate: --shrink never ends with more faults or operations than it began with",
@@ -308,69 +320,73 @@ Deno.test("simulate: a program that throws fails its seeds with the error", asyn
   assert.match(out, /not today/);
 });
 
-Deno.test("simulate: a program has no permissions, and the error names the denied access", async (t) => {
-  const folder = await Deno.makeTempDir();
-  const inHandler = (code: string) =>
-    `export default (node) => node.serve("echo", {
+Deno.test(
+  "simulate: a program has no permissions, and the error names the denied access",
+  needs("slow"),
+  async (t) => {
+    const folder = await Deno.makeTempDir();
+    const inHandler = (code: string) =>
+      `export default (node) => node.serve("echo", {
       async echo({ echo }) { ${code}; return { type: "echo_ok", echo }; },
     });`;
-  const atStart = (code: string) =>
-    `export default () => { (async () => { ${code}; })(); };`;
-  const atImport = (code: string) => `${code}; export default () => {};`;
-  using outside = folderWith({ secret: "" });
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const read = `await Deno.readTextFile("${outside.path}/secret")`;
-  const programs = ([
-    ["read", read, atStart],
-    ["read", read, atImport],
-    ["read", read, inHandler],
-    [
-      "read",
-      `await (await import("node:fs/promises")).readFile("${outside.path}/secret")`,
-      inHandler,
-    ],
-    [
-      "write",
-      `await Deno.writeTextFile("${outside.path}/written", "")`,
-      atStart,
-    ],
-    ["net", `await Deno.connect({ port: ${listener.addr.port} })`, inHandler],
-    ["net", "Deno.listen({ port: 0 })", atImport],
-    ["run", 'await new Deno.Command("true").output()', atStart],
-    ["sys", "Deno.hostname()", inHandler],
-  ] as const).map(([permission, code, place], i) => {
-    const file = `${folder}/${i}.ts`;
-    Deno.writeTextFileSync(file, place(code));
-    return { what: permission, code, file };
-  });
-  // One module imports every program, so read permissions are computed only
-  // once.
-  const entryPoint = `${folder}/all.ts`;
-  const imports = programs.map(({ file }) => `import "${file}";\n`);
-  await Deno.writeTextFile(entryPoint, imports.join(""));
-  try {
-    await using pool = new SeedPool({
-      programs: [entryPoint],
-      size: 1,
-      timeout: 60,
+    const atStart = (code: string) =>
+      `export default () => { (async () => { ${code}; })(); };`;
+    const atImport = (code: string) => `${code}; export default () => {};`;
+    using outside = folderWith({ secret: "" });
+    using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    const read = `await Deno.readTextFile("${outside.path}/secret")`;
+    const programs = ([
+      ["read", read, atStart],
+      ["read", read, atImport],
+      ["read", read, inHandler],
+      [
+        "read",
+        `await (await import("node:fs/promises")).readFile("${outside.path}/secret")`,
+        inHandler,
+      ],
+      [
+        "write",
+        `await Deno.writeTextFile("${outside.path}/written", "")`,
+        atStart,
+      ],
+      ["net", `await Deno.connect({ port: ${listener.addr.port} })`, inHandler],
+      ["net", "Deno.listen({ port: 0 })", atImport],
+      ["run", 'await new Deno.Command("true").output()', atStart],
+      ["sys", "Deno.hostname()", inHandler],
+    ] as const).map(([permission, code, place], i) => {
+      const file = `${folder}/${i}.ts`;
+      Deno.writeTextFileSync(file, place(code));
+      return { what: permission, code, file };
     });
-    for (const { what: permission, code, file } of programs) {
-      const args = ["-w", "echo", "--program", file, "--time-limit", "2"];
-      await t.step(
-        code,
-        () =>
-          assert.rejects(pool.run({ run: parseRun(args) }), {
-            name: "UnusableProgram",
-            message: new RegExp(
-              `${permission} access`,
-            ),
-          }),
-      );
+    // One module imports every program, so read permissions are computed only
+    // once.
+    const entryPoint = `${folder}/all.ts`;
+    const imports = programs.map(({ file }) => `import "${file}";\n`);
+    await Deno.writeTextFile(entryPoint, imports.join(""));
+    try {
+      await using pool = new SeedPool({
+        programs: [entryPoint],
+        size: 1,
+        timeout: 60,
+      });
+      for (const { what: permission, code, file } of programs) {
+        const args = ["-w", "echo", "--program", file, "--time-limit", "2"];
+        await t.step(
+          code,
+          () =>
+            assert.rejects(pool.run({ run: parseRun(args) }), {
+              name: "UnusableProgram",
+              message: new RegExp(
+                `${permission} access`,
+              ),
+            }),
+        );
+      }
+    } finally {
+      await Deno.remove(folder, { recursive: true });
     }
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+  },
+);
 
 Deno.test(
   "simulate: a program may import its own files and cached npm packages",

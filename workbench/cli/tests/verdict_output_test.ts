@@ -91,32 +91,40 @@ for (
   }
 }
 
-Deno.test("verdict output: the short form states the first finding once", async () => {
-  const args = `${KAFKA_BUG} --seed log/1`;
-  const { stories } = await simulateJson(args);
-  const { text } = await simulate(args);
-  assert.ok(text.startsWith(stories[0].headline));
-  const lines = text.split("\n").filter(Boolean);
-  assert.equal(new Set(lines).size, lines.length);
-  const verbose = await simulate(`${args} --verbose`);
-  for (const { headline } of stories) {
-    assert.ok(verbose.text.includes(headline));
-  }
-});
+Deno.test(
+  "verdict output: the short form states the first finding once",
+  needs("slow"),
+  async () => {
+    const args = `${KAFKA_BUG} --seed log/1`;
+    const { stories } = await simulateJson(args);
+    const { text } = await simulate(args);
+    assert.ok(text.startsWith(stories[0].headline));
+    const lines = text.split("\n").filter(Boolean);
+    assert.equal(new Set(lines).size, lines.length);
+    const verbose = await simulate(`${args} --verbose`);
+    for (const { headline } of stories) {
+      assert.ok(verbose.text.includes(headline));
+    }
+  },
+);
 
-Deno.test("verdict output: the next commands lead from a failure to a small replay", async () => {
-  const seconds = sized({ quick: 2, full: 5 });
-  const failure = await simulateJson(
-    `${KAFKA_BUG} --seed log/1 --time-limit ${seconds}`,
-  );
-  const shrunk = await simulateJson(argumentsOf(failure.next));
-  assert.equal(shrunk.valid, false);
-  const replay = await simulateJson(argumentsOf(shrunk.replay));
-  assert.deepEqual(replay.stories, shrunk.stories);
-  assert.ok(
-    parseSimulateOptions(splitArguments(argumentsOf(replay.next))).logNetSend,
-  );
-});
+Deno.test(
+  "verdict output: the next commands lead from a failure to a small replay",
+  needs("slow"),
+  async () => {
+    const seconds = sized({ quick: 2, full: 5 });
+    const failure = await simulateJson(
+      `${KAFKA_BUG} --seed log/1 --time-limit ${seconds}`,
+    );
+    const shrunk = await simulateJson(argumentsOf(failure.next));
+    assert.equal(shrunk.valid, false);
+    const replay = await simulateJson(argumentsOf(shrunk.replay));
+    assert.deepEqual(replay.stories, shrunk.stories);
+    assert.ok(
+      parseSimulateOptions(splitArguments(argumentsOf(replay.next))).logNetSend,
+    );
+  },
+);
 
 Deno.test("verdict output: suggested flags come before the node's arguments", async () => {
   const { next } = await simulateJson(

@@ -12,7 +12,12 @@ import { Knowledge } from "../workloads/parts/knowledge.ts";
 import { UsageError } from "@glomers/flags";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../run/run.ts";
-import { assertMentions, loadWording, sized } from "@glomers/test-support";
+import {
+  assertMentions,
+  loadWording,
+  needs,
+  sized,
+} from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -280,20 +285,24 @@ function verdicts(behavior: Behavior, ...flags: string[]) {
   );
 }
 
-Deno.test("--forgive-victims: a correct program is valid with the flag and invalid without it", async () => {
-  const forgiving = await verdicts({}, "--forgive-victims", "--as-maelstrom");
-  for (const { valid, explanation } of forgiving) {
-    assert.equal(valid, true, explanation.join("\n"));
-  }
-  const withExcusedLosses = forgiving.filter(({ workload }) =>
-    Number(workload.details?.forgivenCount) > 0
-  );
-  assert(withExcusedLosses.length > 0);
-  for (const { asMaelstrom } of withExcusedLosses) {
-    assert.equal(asMaelstrom?.valid, false);
-  }
-  assert((await verdicts({})).some(({ valid }) => valid === false));
-});
+Deno.test(
+  "--forgive-victims: a correct program is valid with the flag and invalid without it",
+  needs("slow"),
+  async () => {
+    const forgiving = await verdicts({}, "--forgive-victims", "--as-maelstrom");
+    for (const { valid, explanation } of forgiving) {
+      assert.equal(valid, true, explanation.join("\n"));
+    }
+    const withExcusedLosses = forgiving.filter(({ workload }) =>
+      Number(workload.details?.forgivenCount) > 0
+    );
+    assert(withExcusedLosses.length > 0);
+    for (const { asMaelstrom } of withExcusedLosses) {
+      assert.equal(asMaelstrom?.valid, false);
+    }
+    assert((await verdicts({})).some(({ valid }) => valid === false));
+  },
+);
 
 Deno.test("--forgive-victims: a program that loses a value known to surviving nodes is caught", async () => {
   const invalid = (await verdicts({ isSlow: true }, "--forgive-victims"))

@@ -129,39 +129,46 @@ Deno.test("user faults: a one-way cut drops messages in only that direction", ()
     assert.deepEqual(ways, ["n0 n1"]);
   }));
 
-Deno.test("user faults: an invalid latency distribution is rejected before the run", (t) =>
-  withExamples(async (slowNode, bimodal, folder) => {
-    const run = (flags: string) => simulate(parse(flags), broadcast);
-    const file = async (name: string, code: string) => {
-      await Deno.writeTextFile(`${folder}/${name}.ts`, code);
-      return `${folder}/${name}.ts`;
-    };
-    for (
-      const [path, ...facts] of [
-        [slowNode],
-        [await file("nan", "export default () => NaN;"), "NaN"],
-        [await file("minus", "export default (mean) => -mean;"), "-20"],
-        [await file("text", 'export default () => "5";'), "5"],
-        [await file("x", "export default (_, r) => r.no();"), "TypeError"],
-      ]
-    ) {
-      const message = await wording.rejects(
-        t,
-        run(`--latency 20 --latency-dist ${path}`),
+Deno.test(
+  "user faults: an invalid latency distribution is rejected before the run",
+  needs("slow"),
+  (t) =>
+    withExamples(async (slowNode, bimodal, folder) => {
+      const run = (flags: string) => simulate(parse(flags), broadcast);
+      const file = async (name: string, code: string) => {
+        await Deno.writeTextFile(`${folder}/${name}.ts`, code);
+        return `${folder}/${name}.ts`;
+      };
+      for (
+        const [path, ...facts] of [
+          [slowNode],
+          [await file("nan", "export default () => NaN;"), "NaN"],
+          [await file("minus", "export default (mean) => -mean;"), "-20"],
+          [await file("text", 'export default () => "5";'), "5"],
+          [await file("x", "export default (_, r) => r.no();"), "TypeError"],
+        ]
+      ) {
+        const message = await wording.rejects(
+          t,
+          run(`--latency 20 --latency-dist ${path}`),
+        );
+        assertMentions(message, path, "--latency-dist", ...facts);
+      }
+      // A distribution that rarely fails is rejected when it first does.
+      const rare = await file(
+        "rare",
+        "let n = 0; export default () => ++n === 400 ? NaN : 1;",
       );
-      assertMentions(message, path, "--latency-dist", ...facts);
-    }
-    // A distribution that rarely fails is rejected when it first does.
-    const rare = await file(
-      "rare",
-      "let n = 0; export default () => ++n === 400 ? NaN : 1;",
-    );
-    await assert.rejects(run(`--latency-dist ${rare}`), /rare\.ts: .* NaN/);
-    // A latency distribution is also rejected as a nemesis.
-    await wording.rejects(t, run(`--nemesis ${bimodal}`));
-    const throws = await file("throws", "export default (m) => m.toFixed(1);");
-    await wording.rejects(t, run(`--nemesis ${throws}`));
-  }));
+      await assert.rejects(run(`--latency-dist ${rare}`), /rare\.ts: .* NaN/);
+      // A latency distribution is also rejected as a nemesis.
+      await wording.rejects(t, run(`--nemesis ${bimodal}`));
+      const throws = await file(
+        "throws",
+        "export default (m) => m.toFixed(1);",
+      );
+      await wording.rejects(t, run(`--nemesis ${throws}`));
+    }),
+);
 
 Deno.test("user faults: a missing file or default export is rejected with an explanation", (t) =>
   withExamples(async (_, __, folder) => {

@@ -44,22 +44,26 @@ for (
     ["worker", "workbench/lab/worker/worker.ts"],
   ] as const
 ) {
-  Deno.test(`lab: ${path} and its imports use no Deno or Node.js APIs`, () => {
-    const modules = modulesOf(path);
-    assert.ok(modules.length > 50, `${modules.length} modules`);
-    const nodes = modules.filter(({ specifier }) => /^node:/.test(specifier));
-    assert.deepEqual(nodes, []);
-    const users = modules.flatMap(({ specifier, local }) => {
-      if (!specifier.startsWith("file:") || local === undefined) return [];
-      if (PROCESS_ONLY_MODULES.includes(relative(root, local))) return [];
-      // Access through globalThis is allowed, because it is a feature check.
-      const found =
-        /(?<!globalThis\.)\bDeno\b\s*[.[;,)}]|\bprocess\.\w+|\bBuffer\./
-          .exec(stripComments(readFileSync(local, "utf8")));
-      return found ? [`${relative(root, local)}: ${found[0]}`] : [];
-    });
-    assert.deepEqual(users, []);
-  });
+  Deno.test(
+    `lab: ${path} and its imports use no Deno or Node.js APIs`,
+    needs("slow"),
+    () => {
+      const modules = modulesOf(path);
+      assert.ok(modules.length > 50, `${modules.length} modules`);
+      const nodes = modules.filter(({ specifier }) => /^node:/.test(specifier));
+      assert.deepEqual(nodes, []);
+      const users = modules.flatMap(({ specifier, local }) => {
+        if (!specifier.startsWith("file:") || local === undefined) return [];
+        if (PROCESS_ONLY_MODULES.includes(relative(root, local))) return [];
+        // Access through globalThis is allowed, because it is a feature check.
+        const found =
+          /(?<!globalThis\.)\bDeno\b\s*[.[;,)}]|\bprocess\.\w+|\bBuffer\./
+            .exec(stripComments(readFileSync(local, "utf8")));
+        return found ? [`${relative(root, local)}: ${found[0]}`] : [];
+      });
+      assert.deepEqual(users, []);
+    },
+  );
 
   // The bundle also has third-party libraries. It takes seconds to build.
   Deno.test(

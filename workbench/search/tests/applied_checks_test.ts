@@ -4,7 +4,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Program } from "@glomers/maelstrom";
 import { broadcast, counter, kafka, txn, uniqueIds } from "@glomers/solutions";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { sequentialRunner } from "@glomers/test-support/runs";
 import { parseSearchSpace } from "../fuzz/fuzz_flags.ts";
 import { fuzz, isFailure } from "../fuzz/fuzzer.ts";
@@ -55,21 +55,25 @@ const CHECKS: readonly (readonly [workload: string, check: string, Program])[] =
     ],
   ];
 
-Deno.test("applied checks: a run counts exactly the check that was requested", async () => {
-  for (const [workload, check, program] of CHECKS) {
-    const result = await run(`-w ${workload} --${check}`, program);
-    assert.deepEqual(
-      Object.keys(result.appliedChecks ?? {}),
-      check.split(" ", 1),
-      workload,
+Deno.test(
+  "applied checks: a run counts exactly the check that was requested",
+  needs("slow"),
+  async () => {
+    for (const [workload, check, program] of CHECKS) {
+      const result = await run(`-w ${workload} --${check}`, program);
+      assert.deepEqual(
+        Object.keys(result.appliedChecks ?? {}),
+        check.split(" ", 1),
+        workload,
+      );
+      assert.deepEqual(caveatsOf(result), [], workload);
+    }
+    assert.equal(
+      (await run("-w unique-ids", uniqueIds)).appliedChecks,
+      undefined,
     );
-    assert.deepEqual(caveatsOf(result), [], workload);
-  }
-  assert.equal(
-    (await run("-w unique-ids", uniqueIds)).appliedChecks,
-    undefined,
-  );
-});
+  },
+);
 
 Deno.test("applied checks: a check that never applied qualifies a valid verdict", async () => {
   const cases = [
@@ -103,18 +107,25 @@ Deno.test("applied checks: fuzz applies each check within five runs", async () =
   assert.equal(caveatsOf(await search(CLAIMS, uniqueIds, 2)).length, 3);
 });
 
-Deno.test("applied checks: five runs expose a false claim", async () => {
-  for (
-    const [flags, program] of [
-      ["--availability total", halfAvailable],
-      ["--nemesis partition --failover-within 2", fixedLeader],
-      ["--nemesis partition --failover-within 2 --time-limit 60", fixedLeader],
-    ] as const
-  ) {
-    assert.deepEqual(
-      (await search(flags, program)).kinds,
-      ["unavailable"],
-      flags,
-    );
-  }
-});
+Deno.test(
+  "applied checks: five runs expose a false claim",
+  needs("slow"),
+  async () => {
+    for (
+      const [flags, program] of [
+        ["--availability total", halfAvailable],
+        ["--nemesis partition --failover-within 2", fixedLeader],
+        [
+          "--nemesis partition --failover-within 2 --time-limit 60",
+          fixedLeader,
+        ],
+      ] as const
+    ) {
+      assert.deepEqual(
+        (await search(flags, program)).kinds,
+        ["unavailable"],
+        flags,
+      );
+    }
+  },
+);

@@ -121,30 +121,34 @@ Deno.test(
   },
 );
 
-Deno.test("explanation: the path has every call behind a wrong answer", async () => {
-  using folder = folderWith({
-    "counter.js": `export default (node) => node.serve("g-counter", {
+Deno.test(
+  "explanation: the path has every call behind a wrong answer",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      "counter.js": `export default (node) => node.serve("g-counter", {
       add: () => ({ type: "add_ok" }),
       async read() {
         for (const key of ["a", "b", "c", "d"]) await node.seqKv.readOr(key, 0);
         return { type: "read_ok", value: 0 };
       },
     });`,
-  });
-  const file = `${folder.path}/counter.js`;
-  const seeds = new InProcessSeeds();
-  const flags =
-    "-w g-counter --node-count 1 --rate 20 --time-limit 1 --latency 5 --seed 1";
-  const run = parseRun(["--program", file, ...flags.split(" ")]);
-  const { explanation } = await explainFailure(
-    { run, verdict: await seeds.run({ run }) },
-    new ShrinkBudget(seeds, Infinity),
-  );
-  assert.ok(explanation);
-  const keys = shownEntries(explanation).filter(({ at }) => at > 2000)
-    .flatMap(({ text }) => /key: "(\w)"/.exec(text)?.[1] ?? []);
-  assert.deepEqual(keys, ["a", "b", "c", "d"]);
-});
+    });
+    const file = `${folder.path}/counter.js`;
+    const seeds = new InProcessSeeds();
+    const flags =
+      "-w g-counter --node-count 1 --rate 20 --time-limit 1 --latency 5 --seed 1";
+    const run = parseRun(["--program", file, ...flags.split(" ")]);
+    const { explanation } = await explainFailure(
+      { run, verdict: await seeds.run({ run }) },
+      new ShrinkBudget(seeds, Infinity),
+    );
+    assert.ok(explanation);
+    const keys = shownEntries(explanation).filter(({ at }) => at > 2000)
+      .flatMap(({ text }) => /key: "(\w)"/.exec(text)?.[1] ?? []);
+    assert.deepEqual(keys, ["a", "b", "c", "d"]);
+  },
+);
 
 Deno.test("explanation: a log line is omitted only if it just repeats a message", () => {
   const body = '{"type":"broadcast_ok"}';

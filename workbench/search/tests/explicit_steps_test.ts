@@ -10,6 +10,7 @@ import { formatFaultScript, parseFaultScript } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { sequentialRunner } from "@glomers/test-support/runs";
 import { reduceFailure } from "../failure/reduce_failure.ts";
+import { needs } from "@glomers/test-support";
 
 /** Isolates a failing run, and replays it from the text of its script. */
 async function isolated(program: Program, flags: string) {
@@ -60,10 +61,14 @@ const randomFaults: Readonly<Record<string, RegExp>> = {
 };
 
 for (const [flags, expected] of Object.entries(randomFaults)) {
-  Deno.test(`shrinking: ${flags} becomes one fault, described by its effect`, async () => {
-    const { faults } = await isolated(orderly, `-w echo ${flags}`);
-    assert.match(textOf(faults), expected);
-  });
+  Deno.test(
+    `shrinking: ${flags} becomes one fault, described by its effect`,
+    needs("slow"),
+    async () => {
+      const { faults } = await isolated(orderly, `-w echo ${flags}`);
+      assert.match(textOf(faults), expected);
+    },
+  );
 }
 
 /** Keeps a counter in seq-kv, and reads it without synchronizing. */
@@ -88,13 +93,17 @@ function trusting(node: Node): void {
   });
 }
 
-Deno.test("shrinking: a stale read of seq-kv becomes a step", async () => {
-  const { faults } = await isolated(trusting, "-w g-counter --node-count 5");
-  assert.match(
-    textOf(faults),
-    /seq-kv answered read #\d+ from n\d from an outdated state/,
-  );
-});
+Deno.test(
+  "shrinking: a stale read of seq-kv becomes a step",
+  needs("slow"),
+  async () => {
+    const { faults } = await isolated(trusting, "-w g-counter --node-count 5");
+    assert.match(
+      textOf(faults),
+      /seq-kv answered read #\d+ from n\d from an outdated state/,
+    );
+  },
+);
 
 /** Gives wrong answers long after one of many similar messages has arrived. */
 function slowlyPoisoned(node: Node): void {
@@ -112,21 +121,29 @@ function slowlyPoisoned(node: Node): void {
   });
 }
 
-Deno.test("explanation: the timeline has a message whose loss prevents the failure", async () => {
-  const { faults, timeline } = await isolated(
-    slowlyPoisoned,
-    "-w echo --time-limit 1",
-  );
-  assert.deepEqual(faults, []);
-  assert.match(textOf(timeline), /tick #\d+ \{number: 3\}/);
-  assert.doesNotMatch(textOf(timeline), /\{number: 4\}/);
-});
+Deno.test(
+  "explanation: the timeline has a message whose loss prevents the failure",
+  needs("slow"),
+  async () => {
+    const { faults, timeline } = await isolated(
+      slowlyPoisoned,
+      "-w echo --time-limit 1",
+    );
+    assert.deepEqual(faults, []);
+    assert.match(textOf(timeline), /tick #\d+ \{number: 3\}/);
+    assert.doesNotMatch(textOf(timeline), /\{number: 4\}/);
+  },
+);
 
-Deno.test("explanation: a fault has the time of the event that it describes", async () => {
-  const { faults: [fault], timeline } = await isolated(
-    orderly,
-    "-w echo --p-duplicate 0.2 --latency 50",
-  );
-  const duplicate = timeline.find(({ text }) => text.includes("(duplicate)"));
-  assert.equal(fault.at, duplicate?.at);
-});
+Deno.test(
+  "explanation: a fault has the time of the event that it describes",
+  needs("slow"),
+  async () => {
+    const { faults: [fault], timeline } = await isolated(
+      orderly,
+      "-w echo --p-duplicate 0.2 --latency 50",
+    );
+    const duplicate = timeline.find(({ text }) => text.includes("(duplicate)"));
+    assert.equal(fault.at, duplicate?.at);
+  },
+);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Node } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { sequentialRunner } from "@glomers/test-support/runs";
 import { formatExplanation } from "../explanation/explanation_text.ts";
 import { reduceFailure } from "../failure/reduce_failure.ts";
@@ -40,9 +40,13 @@ async function failsOnExt4(
   return explanation.onExt4?.fails;
 }
 
-Deno.test("a failure that needs a hole in a file does not occur on ext4", async () => {
-  assert.equal(await failsOnExt4((bytes) => !bytes.includes(0)), false);
-});
+Deno.test(
+  "a failure that needs a hole in a file does not occur on ext4",
+  needs("slow"),
+  async () => {
+    assert.equal(await failsOnExt4((bytes) => !bytes.includes(0)), false);
+  },
+);
 
 Deno.test("a failure that needs a torn append also occurs on ext4", async () => {
   assert.equal(

@@ -11,6 +11,7 @@ import { reduceFailure } from "../failure/reduce_failure.ts";
 import { inOrder, type Seeds } from "../seeds.ts";
 import { anchored, type FailingRun, stepsOf } from "../shrink/failing_run.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
+import { needs } from "@glomers/test-support";
 
 const tick = message("tick", { number: integer });
 
@@ -58,20 +59,27 @@ async function noisyFailure(): Promise<FailingRun> {
 const countOf = ({ run }: FailingRun, kind: FaultStep["do"]): number =>
   stepsOf(run).filter((step) => step.do === kind).length;
 
-Deno.test("many faults: whole kinds go first, and then halves", async () => {
-  const smaller: FailingRun[] = [];
-  const reduced = await reduceFailure(await noisyFailure(), runner, {
-    runs: 60,
-    onSmaller: (failure) => smaller.push(failure),
-  });
-  const halved = smaller.find((failure) => countOf(failure, "delay") < 190);
-  assert.ok(halved && countOf(halved, "delay") <= 100);
-  assert.deepEqual([countOf(halved, "kill"), countOf(halved, "pause")], [0, 0]);
-  assert.deepEqual([stepsOf(reduced.run).length, reduced.stoppedBy], [
-    1,
-    undefined,
-  ]);
-});
+Deno.test(
+  "many faults: whole kinds go first, and then halves",
+  needs("slow"),
+  async () => {
+    const smaller: FailingRun[] = [];
+    const reduced = await reduceFailure(await noisyFailure(), runner, {
+      runs: 60,
+      onSmaller: (failure) => smaller.push(failure),
+    });
+    const halved = smaller.find((failure) => countOf(failure, "delay") < 190);
+    assert.ok(halved && countOf(halved, "delay") <= 100);
+    assert.deepEqual([countOf(halved, "kill"), countOf(halved, "pause")], [
+      0,
+      0,
+    ]);
+    assert.deepEqual([stepsOf(reduced.run).length, reduced.stoppedBy], [
+      1,
+      undefined,
+    ]);
+  },
+);
 
 Deno.test("many faults: the path marks the delay of each of its messages", async () => {
   const { signal } = new AbortController();
@@ -88,54 +96,66 @@ Deno.test("many faults: the path marks the delay of each of its messages", async
   assert.ok(path.length < explanation.faults.length / 2);
 });
 
-Deno.test("many faults: the best run within the time is explained, and can be shrunk further", async () => {
-  let seconds = 0;
-  const perform = (job: SeedJob): Promise<Verdict> =>
-    runner.run(job).finally(() => seconds++);
-  const best = await reduceFailure(
-    await noisyFailure(),
-    { all: (jobs) => inOrder(jobs, perform, 1) },
-    { seconds: 18, stopwatch: () => seconds },
-  );
-  assert.deepEqual([best.stoppedBy, countOf(best, "kill")], ["time", 0]);
-  assert.ok(best.explanation && seconds <= 19);
-  assert.equal(stepsOf((await reduceFailure(best, runner)).run).length, 1);
-});
+Deno.test(
+  "many faults: the best run within the time is explained, and can be shrunk further",
+  needs("slow"),
+  async () => {
+    let seconds = 0;
+    const perform = (job: SeedJob): Promise<Verdict> =>
+      runner.run(job).finally(() => seconds++);
+    const best = await reduceFailure(
+      await noisyFailure(),
+      { all: (jobs) => inOrder(jobs, perform, 1) },
+      { seconds: 18, stopwatch: () => seconds },
+    );
+    assert.deepEqual([best.stoppedBy, countOf(best, "kill")], ["time", 0]);
+    assert.ok(best.explanation && seconds <= 19);
+    assert.equal(stepsOf((await reduceFailure(best, runner)).run).length, 1);
+  },
+);
 
-Deno.test("many faults: a slow recording is abandoned for a path without variables", async () => {
-  let [seconds, abandoned] = [0, 0];
-  const perform = (job: SeedJob): Promise<Verdict> => {
-    if (job.want !== "events") return runner.run(job);
-    seconds = 30;
-    return new Promise(() => {});
-  };
-  const seeds: Seeds = {
-    all: (jobs) => inOrder(jobs, perform, 1),
-    abandon: () => abandoned++,
-  };
-  const { explanation, variables } = await reduceFailure(
-    await noisyFailure(),
-    seeds,
-    { runs: 5, seconds: 20, graceSeconds: 5, stopwatch: () => seconds },
-  );
-  assert.equal(abandoned, 1);
-  assert.ok(explanation?.timeline.some(({ type }) => type === "tick"));
-  assert.ok(variables?.note);
-});
+Deno.test(
+  "many faults: a slow recording is abandoned for a path without variables",
+  needs("slow"),
+  async () => {
+    let [seconds, abandoned] = [0, 0];
+    const perform = (job: SeedJob): Promise<Verdict> => {
+      if (job.want !== "events") return runner.run(job);
+      seconds = 30;
+      return new Promise(() => {});
+    };
+    const seeds: Seeds = {
+      all: (jobs) => inOrder(jobs, perform, 1),
+      abandon: () => abandoned++,
+    };
+    const { explanation, variables } = await reduceFailure(
+      await noisyFailure(),
+      seeds,
+      { runs: 5, seconds: 20, graceSeconds: 5, stopwatch: () => seconds },
+    );
+    assert.equal(abandoned, 1);
+    assert.ok(explanation?.timeline.some(({ type }) => type === "tick"));
+    assert.ok(variables?.note);
+  },
+);
 
-Deno.test("many faults: the recording after an abandoned candidate is left to finish", async () => {
-  let [seconds, abandoned] = [0, 0];
-  const perform = async (job: SeedJob): Promise<Verdict> => {
-    seconds = 30;
-    // The recording lasts until every timer of the budgets has been due.
-    await (job.want === "events" ? setTimeout(250) : new Promise(() => {}));
-    return await runner.run(job);
-  };
-  const { explanation } = await reduceFailure(
-    await noisyFailure(),
-    { all: (jobs) => inOrder(jobs, perform, 1), abandon: () => abandoned++ },
-    { seconds: 20, stopwatch: () => seconds },
-  );
-  assert.ok(explanation);
-  assert.equal(abandoned, 1);
-});
+Deno.test(
+  "many faults: the recording after an abandoned candidate is left to finish",
+  needs("slow"),
+  async () => {
+    let [seconds, abandoned] = [0, 0];
+    const perform = async (job: SeedJob): Promise<Verdict> => {
+      seconds = 30;
+      // The recording lasts until every timer of the budgets has been due.
+      await (job.want === "events" ? setTimeout(250) : new Promise(() => {}));
+      return await runner.run(job);
+    };
+    const { explanation } = await reduceFailure(
+      await noisyFailure(),
+      { all: (jobs) => inOrder(jobs, perform, 1), abandon: () => abandoned++ },
+      { seconds: 20, stopwatch: () => seconds },
+    );
+    assert.ok(explanation);
+    assert.equal(abandoned, 1);
+  },
+);

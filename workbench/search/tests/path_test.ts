@@ -105,9 +105,12 @@ Deno.test("path: both events that stored one write are shown", async () => {
   );
 });
 
-Deno.test("path: a duplicate shows the repeated delivery, even without variables", async () => {
-  const format = await pathOf(
-    `import { json, message } from "glomers";
+Deno.test(
+  "path: a duplicate shows the repeated delivery, even without variables",
+  needs("slow"),
+  async () => {
+    const format = await pathOf(
+      `import { json, message } from "glomers";
     export default (node) => {
       // The lists are in an opaque object, as if the node were a process.
       const lists = new WeakMap([[node, { known: [], own: [] }]]);
@@ -126,14 +129,15 @@ Deno.test("path: a duplicate shows the repeated delivery, even without variables
         },
       });
     };`,
-    "-w broadcast --node-count 2 --rate 20 --time-limit 1",
-  );
-  const deliveries = format(Infinity).match(
-    /n0 → n1 share #\d+ \{values: \[\d+/g,
-  );
-  const firstValues = deliveries?.map((line) => line.split("[")[1]) ?? [];
-  assert.ok(new Set(firstValues).size < firstValues.length, format(Infinity));
-});
+      "-w broadcast --node-count 2 --rate 20 --time-limit 1",
+    );
+    const deliveries = format(Infinity).match(
+      /n0 → n1 share #\d+ \{values: \[\d+/g,
+    );
+    const firstValues = deliveries?.map((line) => line.split("[")[1]) ?? [];
+    assert.ok(new Set(firstValues).size < firstValues.length, format(Infinity));
+  },
+);
 
 Deno.test("path: a long message first loses the fields that never vary", () => {
   const messages = [1, 2, 3].map((term) => ({

@@ -7,6 +7,7 @@ import { defaultSearchSpace } from "../fuzz/search_space.ts";
 import { reduceFailure, sizeOfFailure } from "../failure/reduce_failure.ts";
 import { inOrder } from "../seeds.ts";
 import { abortedVerdict } from "../verdict.ts";
+import { needs } from "@glomers/test-support";
 
 const runOf = (flags: string) =>
   parseRun(`--program - --seed 1 ${flags}`.split(" "));
@@ -54,32 +55,44 @@ const impatient: Program = (node) => {
   node.after(290, () => node.assert(node.id !== "n1" || hasHeard, "silence"));
 };
 
-Deno.test("shrinking: one partition replaces a burst of losses and delays", async () => {
-  const { actions, explanation } = await shrunk(
-    impatient,
-    (index) => index % 2 ? { do: "drop" } : { do: "delay", by: 500 },
-  );
-  assert.deepEqual(actions, ["cut"]);
-  assert.ok(explanation?.isMinimal);
-});
+Deno.test(
+  "shrinking: one partition replaces a burst of losses and delays",
+  needs("slow"),
+  async () => {
+    const { actions, explanation } = await shrunk(
+      impatient,
+      (index) => index % 2 ? { do: "drop" } : { do: "delay", by: 500 },
+    );
+    assert.deepEqual(actions, ["cut"]);
+    assert.ok(explanation?.isMinimal);
+  },
+);
 
-Deno.test("shrinking: a search that claims only loss gets no partition", async () => {
-  const { actions } = await shrunk(
-    impatient,
-    () => ({ do: "drop" }),
-    "-w echo --p-loss 0.5",
-  );
-  assert.deepEqual(new Set(actions), new Set(["drop"]));
-});
+Deno.test(
+  "shrinking: a search that claims only loss gets no partition",
+  needs("slow"),
+  async () => {
+    const { actions } = await shrunk(
+      impatient,
+      () => ({ do: "drop" }),
+      "-w echo --p-loss 0.5",
+    );
+    assert.deepEqual(new Set(actions), new Set(["drop"]));
+  },
+);
 
-Deno.test("shrinking: it keeps many delays rather than introduce loss", async () => {
-  const { actions, explanation, stoppedBy } = await shrunk(
-    impatient,
-    () => ({ do: "delay", by: 500 }),
-  );
-  assert.deepEqual(new Set(actions), new Set(["delay"]));
-  assert.deepEqual([stoppedBy, explanation?.isMinimal], [undefined, false]);
-});
+Deno.test(
+  "shrinking: it keeps many delays rather than introduce loss",
+  needs("slow"),
+  async () => {
+    const { actions, explanation, stoppedBy } = await shrunk(
+      impatient,
+      () => ({ do: "delay", by: 500 }),
+    );
+    assert.deepEqual(new Set(actions), new Set(["delay"]));
+    assert.deepEqual([stoppedBy, explanation?.isMinimal], [undefined, false]);
+  },
+);
 
 /** Fails if three consecutive round trips take more than 250 ms. */
 const hurried: Program = (node) => {
@@ -102,22 +115,29 @@ Deno.test("shrinking: a delay that only postpones another one is removed", async
   assert.deepEqual(actions, ["delay"]);
 });
 
-Deno.test("shrinking: a long run does not spend a small budget on its first replays", async () => {
-  const runner = sequentialRunner((node) => {
-    node.serve("unique-ids", {
-      generate: () => ({
-        type: "generate_ok",
-        id: `${node.id}-${Math.floor(node.now())}`,
-      }),
+Deno.test(
+  "shrinking: a long run does not spend a small budget on its first replays",
+  needs("slow"),
+  async () => {
+    const runner = sequentialRunner((node) => {
+      node.serve("unique-ids", {
+        generate: () => ({
+          type: "generate_ok",
+          id: `${node.id}-${Math.floor(node.now())}`,
+        }),
+      });
     });
-  });
-  const run = runOf(
-    "-w unique-ids --node-count 3 --rate 1000 --time-limit 5 --nemesis partition",
-  );
-  const found = { run, verdict: await runner.run({ run }) };
-  const reduced = await reduceFailure(found, runner, { runs: 70, nodeCost: 2 });
-  assert.equal(sizeOfFailure(reduced).operations, 2);
-});
+    const run = runOf(
+      "-w unique-ids --node-count 3 --rate 1000 --time-limit 5 --nemesis partition",
+    );
+    const found = { run, verdict: await runner.run({ run }) };
+    const reduced = await reduceFailure(found, runner, {
+      runs: 70,
+      nodeCost: 2,
+    });
+    assert.equal(sizeOfFailure(reduced).operations, 2);
+  },
+);
 
 Deno.test("shrinking: few jobs start beyond an early verdict", async () => {
   let started = 0;

@@ -36,17 +36,21 @@ Deno.test("terminal: escaped JSON has the same value", () => {
   );
 });
 
-Deno.test("terminal: escape sequences in histories and file names are not printed raw", async () => {
-  using desk = new CheckFolder();
-  const name = "\x1b[2J.jsonl";
-  const f = JSON.stringify("re\x1b[2Jad");
-  desk.write(name, `{"process":0,"type":"invoke","f":${f},"value":1}`);
-  for (const model of ["noop", "register"]) {
-    const { out, err } = await desk.check(name, "--model", model);
-    assert.ok(!(out + err).includes("\x1b"));
-    assert.match(out + err, /\\u001b\[2J\.jsonl/);
-  }
-});
+Deno.test(
+  "terminal: escape sequences in histories and file names are not printed raw",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    const name = "\x1b[2J.jsonl";
+    const f = JSON.stringify("re\x1b[2Jad");
+    desk.write(name, `{"process":0,"type":"invoke","f":${f},"value":1}`);
+    for (const model of ["noop", "register"]) {
+      const { out, err } = await desk.check(name, "--model", model);
+      assert.ok(!(out + err).includes("\x1b"));
+      assert.match(out + err, /\\u001b\[2J\.jsonl/);
+    }
+  },
+);
 
 Deno.test(
   "terminal: a value of 10 MB is truncated",

@@ -206,7 +206,7 @@ Deno.test(
 
 Deno.test(
   "output: a full nonblocking pipe neither loses nor duplicates text",
-  needs("python3"),
+  needs("slow", "python3"),
   async () => {
     const text = Array.from({ length: 3000 }, (_, i) => `${i}`.repeat(i % 50))
       .join("\n") + "\n";

@@ -36,46 +36,65 @@ const PASSING = `
   Deno.test.ignore("uneventful and slow", () => {});`;
 
 for (const jobs of triedOf([2, 1])) {
-  Deno.test(`suite: only failures are listed, each with its message and file (DENO_JOBS=${jobs})`, async () => {
-    using folder = folderWith({
-      "a_test.ts": PASSING,
-      "b_test.ts": `
+  Deno.test(
+    `suite: only failures are listed, each with its message and file (DENO_JOBS=${jobs})`,
+    needs("slow"),
+    async () => {
+      using folder = folderWith({
+        "a_test.ts": PASSING,
+        "b_test.ts": `
         Deno.test("the sum", () => { throw new Error("got " + 41); });
         Deno.test("outer", (t) => t.step("inner", () => {
           throw new Error("got " + 43);
         }));`,
-    });
-    const files = ["a", "b"].map((name) => `${folder.path}/${name}_test.ts`);
-    const { code, text, counts } = await resultOf(start({ files }, jobs));
-    assert.deepEqual([code, counts], [1, [1, 2, 1]], text);
-    assertMentions(text, "got 41", "got 43");
-    assert.match(text, /^the sum => \S+b_test\.ts/m);
-    assert.doesNotMatch(text, /uneventful|backtrace|TRIES/);
-  });
+      });
+      const files = ["a", "b"].map((name) => `${folder.path}/${name}_test.ts`);
+      const { code, text, counts } = await resultOf(start({ files }, jobs));
+      assert.deepEqual([code, counts], [1, [1, 2, 1]], text);
+      assertMentions(text, "got 41", "got 43");
+      assert.match(text, /^the sum => \S+b_test\.ts/m);
+      assert.doesNotMatch(text, /uneventful|backtrace|TRIES/);
+    },
+  );
 }
 
-Deno.test("suite: --reporter=pretty lists every test", async () => {
-  using folder = folderWith({ "a_test.ts": PASSING });
-  const args = [folder.path, "--reporter=pretty"];
-  const { code, text } = await resultOf(start({ args }));
-  assert.equal(code, 0, text);
-  assertMentions(text, "uneventful step");
-});
+Deno.test(
+  "suite: --reporter=pretty lists every test",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({ "a_test.ts": PASSING });
+    const args = [folder.path, "--reporter=pretty"];
+    const { code, text } = await resultOf(start({ args }));
+    assert.equal(code, 0, text);
+    assertMentions(text, "uneventful step");
+  },
+);
 
-Deno.test("suite: the unmet requirements of ignored tests are named", async () => {
-  using folder = folderWith({
-    "a_test.ts": `
+Deno.test(
+  "suite: the unmet requirements of ignored tests are named",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      "a_test.ts": `
       Deno.env.delete("TRIES");
       Deno.env.delete("REQUIRE_TOOLS");
       Deno.env.set("PATH", "");
       const { needs } = await import("@glomers/test-support");
       Deno.test("a", needs("slow"), () => {});
       Deno.test("b", needs("zsh"), () => {});`,
-  });
-  const { code, text, counts } = await resultOf(start({ args: [folder.path] }));
-  assert.deepEqual([code, counts], [0, [0, 0, 2]], text);
-  assertMentions(text, "TRIES=some ./run.sh test", "zsh", ".ci/install_tools");
-});
+    });
+    const { code, text, counts } = await resultOf(
+      start({ args: [folder.path] }),
+    );
+    assert.deepEqual([code, counts], [0, [0, 0, 2]], text);
+    assertMentions(
+      text,
+      "TRIES=some ./run.sh test",
+      "zsh",
+      ".ci/install_tools",
+    );
+  },
+);
 
 const CRASHES = [
   ["an error while loading", 'throw new Error("got " + 41);', "got 41"],

@@ -11,7 +11,7 @@ import {
   type Program,
   string,
 } from "@glomers/maelstrom";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 import { diagnosed } from "@glomers/test-support/runs";
 import { JournalView } from "../../causes/journal_view.ts";
 
@@ -28,16 +28,20 @@ const stride: Program = (node) => {
   });
 };
 
-Deno.test("no guesses: IDs that grow steadily are not blamed on a clock", async (t) => {
-  const { run, text } = await diagnosed(
-    stride,
-    "-w unique-ids --node-count 3 --rate 1000 --time-limit 4 --nemesis kill " +
-      "--nemesis-interval 1 --clock-skew 100 --seed s",
-  );
-  const [{ type, cause }] = run.findings;
-  assert.deepEqual([type, cause], ["duplicated", undefined]);
-  await wording.assert(t, text);
-});
+Deno.test(
+  "no guesses: IDs that grow steadily are not blamed on a clock",
+  needs("slow"),
+  async (t) => {
+    const { run, text } = await diagnosed(
+      stride,
+      "-w unique-ids --node-count 3 --rate 1000 --time-limit 4 --nemesis kill " +
+        "--nemesis-interval 1 --clock-skew 100 --seed s",
+    );
+    const [{ type, cause }] = run.findings;
+    assert.deepEqual([type, cause], ["duplicated", undefined]);
+    await wording.assert(t, text);
+  },
+);
 
 const gossip = message("gossip", { values: array(integer) }, {});
 

@@ -5,22 +5,27 @@ import {
   zigzagDecode,
   zigzagEncode,
 } from "../../run/columns.ts";
+import { needs } from "@glomers/test-support";
 
-Deno.test("columns: integers of any size survive a round trip", () => {
-  const columns = [
-    [0, 1, 127, 128, 255, 65_535],
-    [],
-    [2 ** 31, 2 ** 32 + 1, 2 ** 52, Number.MAX_SAFE_INTEGER],
-    Array.from({ length: 100_000 }, (_, i) => i),
-  ];
-  const writer = new ColumnWriter();
-  for (const column of columns) writer.write(column);
-  const reader = new ColumnReader(writer.bytes());
-  for (const column of columns) {
-    const read = reader.read(new Float64Array(column.length));
-    assert.deepEqual([...read], column);
-  }
-});
+Deno.test(
+  "columns: integers of any size survive a round trip",
+  needs("slow"),
+  () => {
+    const columns = [
+      [0, 1, 127, 128, 255, 65_535],
+      [],
+      [2 ** 31, 2 ** 32 + 1, 2 ** 52, Number.MAX_SAFE_INTEGER],
+      Array.from({ length: 100_000 }, (_, i) => i),
+    ];
+    const writer = new ColumnWriter();
+    for (const column of columns) writer.write(column);
+    const reader = new ColumnReader(writer.bytes());
+    for (const column of columns) {
+      const read = reader.read(new Float64Array(column.length));
+      assert.deepEqual([...read], column);
+    }
+  },
+);
 
 Deno.test("columns: small numbers take one byte, and reading past the end yields zeros", () => {
   const writer = new ColumnWriter();

@@ -10,7 +10,7 @@ import {
   findEarlyRetries,
 } from "../../run/early_retries.ts";
 import { type Messages } from "../../run/document.ts";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 import { diagnosed } from "@glomers/test-support/runs";
 
 const wording = loadWording(import.meta.url);
@@ -22,13 +22,20 @@ async function messagesOf(program: Program, flags: string): Promise<Messages> {
   return run.messages ?? assert.fail();
 }
 
-Deno.test("early retries: a timeout below the round trip is reported", async (t) => {
-  const messages = await messagesOf(untilHeard, `${BROADCAST} --latency 500`);
-  const retries = findEarlyRetries(messages) ?? assert.fail();
-  assert(retries.count > 0.2 * retries.total);
-  assert(retries.roundTrip >= 1000);
-  await wording.assert(t, describeEarlyRetries(messages, 30) ?? assert.fail());
-});
+Deno.test(
+  "early retries: a timeout below the round trip is reported",
+  needs("slow"),
+  async (t) => {
+    const messages = await messagesOf(untilHeard, `${BROADCAST} --latency 500`);
+    const retries = findEarlyRetries(messages) ?? assert.fail();
+    assert(retries.count > 0.2 * retries.total);
+    assert(retries.roundTrip >= 1000);
+    await wording.assert(
+      t,
+      describeEarlyRetries(messages, 30) ?? assert.fail(),
+    );
+  },
+);
 
 Deno.test("early retries: retries after a loss and equal reads of a store are not counted", async () => {
   const runs: readonly (readonly [Program, string])[] = [

@@ -201,43 +201,47 @@ Deno.test("unpack: truncated or invalid input is rejected", async () => {
   await assert.rejects(unpack("no base64 !"));
 });
 
-Deno.test("pack: growing results and bodies compress well and survive a round trip", async () => {
-  const recording = new Recording();
-  const history: Op[] = [];
-  const values: unknown[] = ["\ud83d\ude00", "\ud83d\ude01"];
-  for (let i = 0; i < 2000; i++) {
-    values.push(i * 7919 % 10_007);
-    const [time, node] = [i * 1e6, `n${i % 3}`];
-    const text = JSON.stringify({ type: "read_ok", messages: values });
-    const event = { id: i, src: node, dest: "c1", text, time: i };
-    recording.add({ ...event, type: "send" });
-    const op = { time, process: 0, f: "read", node };
-    history.push({ ...op, index: 2 * i, type: "invoke" });
-    const value = i % 2 === 0 ? [...values] : undefined;
-    history.push({ ...op, index: 2 * i + 1, type: "ok", value });
-  }
-  const messages = recording.messages();
-  const run = compose({
-    workload: "broadcast",
-    valid: true,
-    findings: [],
-    notes: [],
-    figures: [],
-    settings: [],
-    history,
-    nodes: [],
-    end: 0,
-    messages,
-  });
-  const packed = await pack(run);
-  assert.ok(packed.length < 150_000, `${packed.length} characters`);
-  const again = await unpack(packed);
-  assert.deepEqual(again.messages?.bodies, messages.bodies);
-  assert.deepEqual(
-    again.operations.map(({ result }) => result),
-    run.operations.map(({ result }) => result),
-  );
-});
+Deno.test(
+  "pack: growing results and bodies compress well and survive a round trip",
+  needs("slow"),
+  async () => {
+    const recording = new Recording();
+    const history: Op[] = [];
+    const values: unknown[] = ["\ud83d\ude00", "\ud83d\ude01"];
+    for (let i = 0; i < 2000; i++) {
+      values.push(i * 7919 % 10_007);
+      const [time, node] = [i * 1e6, `n${i % 3}`];
+      const text = JSON.stringify({ type: "read_ok", messages: values });
+      const event = { id: i, src: node, dest: "c1", text, time: i };
+      recording.add({ ...event, type: "send" });
+      const op = { time, process: 0, f: "read", node };
+      history.push({ ...op, index: 2 * i, type: "invoke" });
+      const value = i % 2 === 0 ? [...values] : undefined;
+      history.push({ ...op, index: 2 * i + 1, type: "ok", value });
+    }
+    const messages = recording.messages();
+    const run = compose({
+      workload: "broadcast",
+      valid: true,
+      findings: [],
+      notes: [],
+      figures: [],
+      settings: [],
+      history,
+      nodes: [],
+      end: 0,
+      messages,
+    });
+    const packed = await pack(run);
+    assert.ok(packed.length < 150_000, `${packed.length} characters`);
+    const again = await unpack(packed);
+    assert.deepEqual(again.messages?.bodies, messages.bodies);
+    assert.deepEqual(
+      again.operations.map(({ result }) => result),
+      run.operations.map(({ result }) => result),
+    );
+  },
+);
 
 Deno.test("recording: all messages are discarded once there are too many", () => {
   const recording = new Recording(2);

@@ -58,52 +58,67 @@ for (const [name, program, flags] of runs) {
   );
 }
 
-Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 and gets a report", async () => {
-  using desk = new CheckFolder();
-  desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
-  const good = await desk.check("good.jsonl", "--no-report");
-  assert.equal(good.code, 0, good.out + good.err);
-  assertSnapshot(import.meta.url, "cli_check/valid", normalized(good.out));
-  desk.write(
-    "bad.jsonl",
-    ...register(1),
-    '{"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]}',
-    '{"process":0,"type":"ok","f":"txn","value":[["r","x",null]]}',
-  );
-  const bad = await desk.check("bad.jsonl");
-  assert.equal(bad.code, 1, bad.out + bad.err);
-  assertSnapshot(import.meta.url, "cli_check/invalid", normalized(bad.out));
-  const verbose = await desk.check("bad.jsonl", "--verbose");
-  assertSnapshot(import.meta.url, "cli_check/verbose", normalized(verbose.out));
-  const page = "store/latest/report.html";
-  assert.match(
-    Deno.readTextFileSync(`${desk.path}/${page}`),
-    /^<!doctype html>/,
-  );
-  const weaker = await desk.summary(
-    "bad.jsonl",
-    "--consistency-models",
-    "serializable",
-  );
-  assert.equal(weaker.valid, true);
-});
+Deno.test(
+  "check: a valid history exits with 0, and an invalid one exits with 1 and gets a report",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
+    const good = await desk.check("good.jsonl", "--no-report");
+    assert.equal(good.code, 0, good.out + good.err);
+    assertSnapshot(import.meta.url, "cli_check/valid", normalized(good.out));
+    desk.write(
+      "bad.jsonl",
+      ...register(1),
+      '{"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]}',
+      '{"process":0,"type":"ok","f":"txn","value":[["r","x",null]]}',
+    );
+    const bad = await desk.check("bad.jsonl");
+    assert.equal(bad.code, 1, bad.out + bad.err);
+    assertSnapshot(import.meta.url, "cli_check/invalid", normalized(bad.out));
+    const verbose = await desk.check("bad.jsonl", "--verbose");
+    assertSnapshot(
+      import.meta.url,
+      "cli_check/verbose",
+      normalized(verbose.out),
+    );
+    const page = "store/latest/report.html";
+    assert.match(
+      Deno.readTextFileSync(`${desk.path}/${page}`),
+      /^<!doctype html>/,
+    );
+    const weaker = await desk.summary(
+      "bad.jsonl",
+      "--consistency-models",
+      "serializable",
+    );
+    assert.equal(weaker.valid, true);
+  },
+);
 
-Deno.test("check: several files print a line each and a total, and the worst verdict sets the exit code", async () => {
-  using desk = new CheckFolder();
-  desk.write("good.jsonl", ...register(1))
-    .write("cut.jsonl", ...register(1), '{"process":0,"type":"inv')
-    .write("two.jsonl", ...register(1), register(1)[1])
-    .write("which.jsonl", '{"process":0,"type":"invoke","f":"add","value":1}');
-  const { code, out } = await desk.check(
-    "which.jsonl",
-    "good.jsonl",
-    "cut.jsonl",
-    "two.jsonl",
-    "none.jsonl",
-  );
-  assert.equal(code, 2, out);
-  assertSnapshot(import.meta.url, "cli_check/many", normalized(out));
-});
+Deno.test(
+  "check: several files print a line each and a total, and the worst verdict sets the exit code",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("good.jsonl", ...register(1))
+      .write("cut.jsonl", ...register(1), '{"process":0,"type":"inv')
+      .write("two.jsonl", ...register(1), register(1)[1])
+      .write(
+        "which.jsonl",
+        '{"process":0,"type":"invoke","f":"add","value":1}',
+      );
+    const { code, out } = await desk.check(
+      "which.jsonl",
+      "good.jsonl",
+      "cut.jsonl",
+      "two.jsonl",
+      "none.jsonl",
+    );
+    assert.equal(code, 2, out);
+    assertSnapshot(import.meta.url, "cli_check/many", normalized(out));
+  },
+);
 
 Deno.test("check: unusable input prints an error without a stack trace and exits with 2", async () => {
   using desk = new CheckFolder();

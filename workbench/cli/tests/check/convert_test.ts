@@ -64,36 +64,40 @@ for (const [name, mistake] of Object.entries(mistakes)) {
   });
 }
 
-Deno.test("convert: a refusal leads to a starter, which becomes a converter", async () => {
-  using folder = new CheckFolder().write(
-    "h.jsonl",
-    ...json([
-      { client: 0, op: { Put: 1 }, start: 1, end: 2 },
-      { client: 0, op: { Get: null }, result: 2, start: 3, end: 4 },
-    ]),
-  );
-  const refusal = await folder.checkInProcess("h.jsonl");
-  assert.equal(refusal.code, 2);
-  assertMentions(refusal.err, "--convert", "--print-converter");
-  const { out: starter } = await folder.checkInProcess(
-    "h.jsonl",
-    "--print-converter",
-  );
-  assertMentions(starter, "record.client", '"Put": 1');
-  const converter = starter
-    .replace("f: undefined", 'f: "Put" in record.op ? "write" : "read"')
-    .replace("input: record.op", "input: record.op.Put")
-    .replace("output: undefined", "output: record.result");
-  folder.write("c.ts", converter).write(
-    "bad.ts",
-    converter.replace("op.Put", "no.Put"),
-  );
-  const flags = ["h.jsonl", "--no-report", "--convert"];
-  assert.equal((await folder.summary(...flags, "c.ts")).valid, false);
-  const { code, err } = await folder.check(...flags, "bad.ts");
-  assert.equal(code, 2);
-  assert.match(err, /h\.jsonl: line 1: .*TypeError.*bad\.ts:\d+/);
-});
+Deno.test(
+  "convert: a refusal leads to a starter, which becomes a converter",
+  needs("slow"),
+  async () => {
+    using folder = new CheckFolder().write(
+      "h.jsonl",
+      ...json([
+        { client: 0, op: { Put: 1 }, start: 1, end: 2 },
+        { client: 0, op: { Get: null }, result: 2, start: 3, end: 4 },
+      ]),
+    );
+    const refusal = await folder.checkInProcess("h.jsonl");
+    assert.equal(refusal.code, 2);
+    assertMentions(refusal.err, "--convert", "--print-converter");
+    const { out: starter } = await folder.checkInProcess(
+      "h.jsonl",
+      "--print-converter",
+    );
+    assertMentions(starter, "record.client", '"Put": 1');
+    const converter = starter
+      .replace("f: undefined", 'f: "Put" in record.op ? "write" : "read"')
+      .replace("input: record.op", "input: record.op.Put")
+      .replace("output: undefined", "output: record.result");
+    folder.write("c.ts", converter).write(
+      "bad.ts",
+      converter.replace("op.Put", "no.Put"),
+    );
+    const flags = ["h.jsonl", "--no-report", "--convert"];
+    assert.equal((await folder.summary(...flags, "c.ts")).valid, false);
+    const { code, err } = await folder.check(...flags, "bad.ts");
+    assert.equal(code, 2);
+    assert.match(err, /h\.jsonl: line 1: .*TypeError.*bad\.ts:\d+/);
+  },
+);
 
 Deno.test("convert: any text can be read as lines", async () => {
   using folder = new CheckFolder()
@@ -124,31 +128,35 @@ const logOf = (f: string, value: number, start: number): string[] =>
     { type: "ok", f, value, time: start + 1, index: 1 },
   ]);
 
-Deno.test("merge: the logs of several clients are one history in order of time", async () => {
-  using folder = new CheckFolder()
-    .write("reader.jsonl", ...logOf("read", 1, 5))
-    .write("first.jsonl", ...logOf("write", 1, 1))
-    .write("second.jsonl", ...logOf("write", 2, 3))
-    .write("untimed.jsonl", '{"type":"invoke","f":"read"}');
-  const merge = (
-    ...names: string[]
-  ) => ["--merge", "--no-report", ...names.map((name) => `${name}.jsonl`)];
-  const valid = await folder.check(...merge("reader", "first"));
-  assert.equal(valid.code, 0, valid.err);
-  assertMentions(valid.out, "common clock");
-  const stale = await folder.summary(...merge("reader", "second", "first"));
-  assert.equal(stale.valid, false);
-  const apart = await folder.check(
-    "--no-report",
-    "--model=register",
-    "reader.jsonl",
-    "first.jsonl",
-  );
-  assertMentions(apart.out, "add --merge");
-  const refused = await folder.checkInProcess(...merge("first", "untimed"));
-  assert.equal(refused.code, 2);
-  assertMentions(refused.err, "line 1 of untimed.jsonl");
-});
+Deno.test(
+  "merge: the logs of several clients are one history in order of time",
+  needs("slow"),
+  async () => {
+    using folder = new CheckFolder()
+      .write("reader.jsonl", ...logOf("read", 1, 5))
+      .write("first.jsonl", ...logOf("write", 1, 1))
+      .write("second.jsonl", ...logOf("write", 2, 3))
+      .write("untimed.jsonl", '{"type":"invoke","f":"read"}');
+    const merge = (
+      ...names: string[]
+    ) => ["--merge", "--no-report", ...names.map((name) => `${name}.jsonl`)];
+    const valid = await folder.check(...merge("reader", "first"));
+    assert.equal(valid.code, 0, valid.err);
+    assertMentions(valid.out, "common clock");
+    const stale = await folder.summary(...merge("reader", "second", "first"));
+    assert.equal(stale.valid, false);
+    const apart = await folder.check(
+      "--no-report",
+      "--model=register",
+      "reader.jsonl",
+      "first.jsonl",
+    );
+    assertMentions(apart.out, "add --merge");
+    const refused = await folder.checkInProcess(...merge("first", "untimed"));
+    assert.equal(refused.code, 2);
+    assertMentions(refused.err, "line 1 of untimed.jsonl");
+  },
+);
 
 Deno.test("check: the only model that fits is used", async () => {
   using folder = new CheckFolder().write(
@@ -162,19 +170,23 @@ Deno.test("check: the only model that fits is used", async () => {
   assert.equal((await folder.summary("h.jsonl")).model, "kv");
 });
 
-Deno.test("convert: the converter for serde's enums from the docs works", async () => {
-  using folder = new CheckFolder()
-    .write("h.jsonl", codeOf(PAGE, "serde.jsonl"))
-    .write("c.ts", codeOf(PAGE, "serde.ts"));
-  const { out } = await folder.check(
-    "h.jsonl",
-    "--convert",
-    "c.ts",
-    "--no-report",
-  );
-  const command = "check mine/serde.jsonl --convert mine/serde.ts";
-  assert.match(out, outputOf(PAGE, `./run.sh ${command}`));
-});
+Deno.test(
+  "convert: the converter for serde's enums from the docs works",
+  needs("slow"),
+  async () => {
+    using folder = new CheckFolder()
+      .write("h.jsonl", codeOf(PAGE, "serde.jsonl"))
+      .write("c.ts", codeOf(PAGE, "serde.ts"));
+    const { out } = await folder.check(
+      "h.jsonl",
+      "--convert",
+      "c.ts",
+      "--no-report",
+    );
+    const command = "check mine/serde.jsonl --convert mine/serde.ts";
+    assert.match(out, outputOf(PAGE, `./run.sh ${command}`));
+  },
+);
 
 /** Formats an operation as etcd's tests do, with one field per line. */
 function etcdRecord(

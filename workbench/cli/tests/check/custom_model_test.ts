@@ -10,32 +10,36 @@ import {
   rejection,
 } from "@glomers/test-support/system";
 import { checkCommand } from "../../commands/check/check.ts";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 const PAGE = "docs/extending.md";
 
 const lines = (...events: Event[][]) =>
   history(...events.flat()).map((op) => stringifyJson(op));
 
-Deno.test("check: the model from the docs detects a ticket that was issued twice", async () => {
-  using desk = new CheckFolder();
-  desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
-    .write("twice.jsonl", codeOf(PAGE, "tickets.jsonl"))
-    .write(
-      "good.jsonl",
-      ...lines(
-        op(0, "take", null, 1),
-        op(1, "take", null, null, "info"),
-        op(0, "peek", null, 3),
-      ),
-    );
-  const args = ["--model", "./tickets.ts"];
-  assert.equal((await desk.summary("good.jsonl", ...args)).valid, true);
-  const twice = await desk.check("twice.jsonl", ...args);
-  assert.equal(twice.code, 1, twice.err);
-  const command = "check mine/tickets.jsonl --model mine/tickets.ts";
-  assert.match(twice.out, outputOf(PAGE, `./run.sh ${command}`));
-});
+Deno.test(
+  "check: the model from the docs detects a ticket that was issued twice",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
+      .write("twice.jsonl", codeOf(PAGE, "tickets.jsonl"))
+      .write(
+        "good.jsonl",
+        ...lines(
+          op(0, "take", null, 1),
+          op(1, "take", null, null, "info"),
+          op(0, "peek", null, 3),
+        ),
+      );
+    const args = ["--model", "./tickets.ts"];
+    assert.equal((await desk.summary("good.jsonl", ...args)).valid, true);
+    const twice = await desk.check("twice.jsonl", ...args);
+    assert.equal(twice.code, 1, twice.err);
+    const command = "check mine/tickets.jsonl --model mine/tickets.ts";
+    assert.match(twice.out, outputOf(PAGE, `./run.sh ${command}`));
+  },
+);
 
 Deno.test("check: a history with operations that a custom model lacks is rejected", async () => {
   using desk = new CheckFolder();
@@ -51,35 +55,39 @@ Deno.test("check: a history with operations that a custom model lacks is rejecte
   }
 });
 
-Deno.test("check: an invalid model file and a model that throws are reported", async () => {
-  using desk = new CheckFolder();
-  desk.write("history.jsonl", ...lines(op(0, "take", null, 1)))
-    .write("none.ts", "export default 3;")
-    .write("half.ts", 'export default { name: "half", init: 0 };')
-    .write(
-      "text.ts",
-      'export default { name: "text", init: 0, step() {}, functions: "take" };',
-    )
-    .write(
-      "thrower.ts",
-      'export default { name: "thrower", init: 0, step() { throw Error("oh"); } };',
-    );
-  for (
-    const [file, ...facts] of [
-      ["none", "none.ts", "export default"],
-      ["half", "`step`"],
-      ["thrower", "Error: oh", "thrower.ts:1"],
-      ["text", "`functions`"],
-    ]
-  ) {
-    const args = [
-      `${desk.path}/history.jsonl`,
-      "--model",
-      `${desk.path}/${file}.ts`,
-    ];
-    assertMentions(await rejection(() => checkCommand(args)), ...facts);
-  }
-});
+Deno.test(
+  "check: an invalid model file and a model that throws are reported",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("history.jsonl", ...lines(op(0, "take", null, 1)))
+      .write("none.ts", "export default 3;")
+      .write("half.ts", 'export default { name: "half", init: 0 };')
+      .write(
+        "text.ts",
+        'export default { name: "text", init: 0, step() {}, functions: "take" };',
+      )
+      .write(
+        "thrower.ts",
+        'export default { name: "thrower", init: 0, step() { throw Error("oh"); } };',
+      );
+    for (
+      const [file, ...facts] of [
+        ["none", "none.ts", "export default"],
+        ["half", "`step`"],
+        ["thrower", "Error: oh", "thrower.ts:1"],
+        ["text", "`functions`"],
+      ]
+    ) {
+      const args = [
+        `${desk.path}/history.jsonl`,
+        "--model",
+        `${desk.path}/${file}.ts`,
+      ];
+      assertMentions(await rejection(() => checkCommand(args)), ...facts);
+    }
+  },
+);
 
 Deno.test("check: the help lists the models and their flags", async () => {
   const { out: help } = await glomers("check", "--help");

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { op } from "@glomers/test-support/histories";
 import { CheckFolder } from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support";
 
 /** Returns a history that enqueues 20 values and drains only the first ones. */
 function queueHistory(drained: number): string[] {
@@ -12,39 +13,47 @@ function queueHistory(drained: number): string[] {
   ].map((event) => JSON.stringify(event));
 }
 
-Deno.test("check: --json counts the anomalies that no finding describes", async () => {
-  using desk = new CheckFolder();
-  desk.write("lost.jsonl", ...queueHistory(2))
-    .write("ok.jsonl", ...queueHistory(20));
-  const { out } = await desk.check(
-    "lost.jsonl",
-    "ok.jsonl",
-    "--model=total-queue",
-    "--json",
-    "--no-report",
-  );
-  const [lost, ok] = JSON.parse(out).histories;
-  assert.deepEqual(lost.anomalyCounts, { lost: 18 });
-  assert.deepEqual(ok.anomalyCounts, {});
-});
-
-Deno.test("check: a note names a model that a later --model overrides", async () => {
-  using desk = new CheckFolder();
-  desk.write("ok.jsonl", ...queueHistory(20));
-  const checkAfter = (model: string) =>
-    desk.check(
+Deno.test(
+  "check: --json counts the anomalies that no finding describes",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("lost.jsonl", ...queueHistory(2))
+      .write("ok.jsonl", ...queueHistory(20));
+    const { out } = await desk.check(
+      "lost.jsonl",
       "ok.jsonl",
-      `--model=${model}`,
       "--model=total-queue",
       "--json",
       "--no-report",
     );
-  const { code, out, err } = await checkAfter("stack");
-  assert.equal(code, 0);
-  assert.equal(JSON.parse(out).model, "total-queue");
-  assert.match(err, /\bstack\b/);
-  assert.equal((await checkAfter("total-queue")).err, "");
-});
+    const [lost, ok] = JSON.parse(out).histories;
+    assert.deepEqual(lost.anomalyCounts, { lost: 18 });
+    assert.deepEqual(ok.anomalyCounts, {});
+  },
+);
+
+Deno.test(
+  "check: a note names a model that a later --model overrides",
+  needs("slow"),
+  async () => {
+    using desk = new CheckFolder();
+    desk.write("ok.jsonl", ...queueHistory(20));
+    const checkAfter = (model: string) =>
+      desk.check(
+        "ok.jsonl",
+        `--model=${model}`,
+        "--model=total-queue",
+        "--json",
+        "--no-report",
+      );
+    const { code, out, err } = await checkAfter("stack");
+    assert.equal(code, 0);
+    assert.equal(JSON.parse(out).model, "total-queue");
+    assert.match(err, /\bstack\b/);
+    assert.equal((await checkAfter("total-queue")).err, "");
+  },
+);
 
 Deno.test("check: the error for an unknown function names the models that have it", async () => {
   using desk = new CheckFolder();

@@ -37,18 +37,22 @@ Deno.test(
   },
 );
 
-Deno.test("check: an anomaly that needs no search is reported after the time limit", async () => {
-  using folder = new CheckFolder();
-  folder.write(
-    "h.jsonl",
-    ...lines(write(1), write(2), read(1), write(null), read(null)),
-  );
-  const { code, out } = await folder.check(
-    "h.jsonl",
-    "--no-report",
-    "--all-levels",
-    ...EXPIRED,
-  );
-  assert.equal(code, 1);
-  assertMentions(out, "--time-limit", "G-single-item-realtime");
-});
+Deno.test(
+  "check: an anomaly that needs no search is reported after the time limit",
+  needs("slow"),
+  async () => {
+    using folder = new CheckFolder();
+    folder.write(
+      "h.jsonl",
+      ...lines(write(1), write(2), read(1), write(null), read(null)),
+    );
+    const { code, out } = await folder.check(
+      "h.jsonl",
+      "--no-report",
+      "--all-levels",
+      ...EXPIRED,
+    );
+    assert.equal(code, 1);
+    assertMentions(out, "--time-limit", "G-single-item-realtime");
+  },
+);

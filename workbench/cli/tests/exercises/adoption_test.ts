@@ -30,23 +30,27 @@ const repository = (
     "glomers.json": `\uFEFF${JSON.stringify({ language, programs })}`,
   });
 
-Deno.test("adoption: new adds one file, and status lists the gaps", async () => {
-  using folder = folderWith({ "README.md": "mine", "echo": "mine" });
-  const created = await glomers("new", "other", folder.path);
-  assert.equal(created.code, 0, created.err);
-  const { code, text } = await shell('"$GLOMERS" status', folder.path);
-  assert.equal(code, 0, text);
-  assert.deepEqual(readdirSync(folder.path).sort(), [
-    "README.md",
-    "echo",
-    "glomers.json",
-  ]);
-  assert.equal(readFileSync(join(folder.path, "echo"), "utf8"), "mine");
-  assertMentions(created.out, "Fill in");
-  assertMentions(text, "no program: 1, 2, 3a");
-  assert.equal((await glomers("new", "go", folder.path)).code, 2);
-  assert.equal(new Project(folder.path).language.id, "other");
-});
+Deno.test(
+  "adoption: new adds one file, and status lists the gaps",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({ "README.md": "mine", "echo": "mine" });
+    const created = await glomers("new", "other", folder.path);
+    assert.equal(created.code, 0, created.err);
+    const { code, text } = await shell('"$GLOMERS" status', folder.path);
+    assert.equal(code, 0, text);
+    assert.deepEqual(readdirSync(folder.path).sort(), [
+      "README.md",
+      "echo",
+      "glomers.json",
+    ]);
+    assert.equal(readFileSync(join(folder.path, "echo"), "utf8"), "mine");
+    assertMentions(created.out, "Fill in");
+    assertMentions(text, "no program: 1, 2, 3a");
+    assert.equal((await glomers("new", "go", folder.path)).code, 2);
+    assert.equal(new Project(folder.path).language.id, "other");
+  },
+);
 
 Deno.test("adoption: a stage's fields replace those of its challenge", async () => {
   using folder = repository("other", {

@@ -89,17 +89,23 @@ Deno.test(
   },
 );
 
-Deno.test("hint: each call reveals one more hint, also in a subfolder", async () => {
-  using learner = new Learner("go");
-  const { hints } = stageNamed("3c").stage;
-  const counts = listed({ quick: [1, 2], all: [1, 2, 3, 3] });
-  for (const expected of counts) {
-    const { text } = await learner.glomers("hint 3c", "cmd/echo");
-    const shown = hints.filter((hint) => unwrapped(text).includes(hint));
-    assert.deepEqual(shown, hints.slice(0, expected));
-  }
-  assert.deepEqual(learner.project.progressOf("3c"), { hints: counts.at(-1) });
-});
+Deno.test(
+  "hint: each call reveals one more hint, also in a subfolder",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("go");
+    const { hints } = stageNamed("3c").stage;
+    const counts = listed({ quick: [1, 2], all: [1, 2, 3, 3] });
+    for (const expected of counts) {
+      const { text } = await learner.glomers("hint 3c", "cmd/echo");
+      const shown = hints.filter((hint) => unwrapped(text).includes(hint));
+      assert.deepEqual(shown, hints.slice(0, expected));
+    }
+    assert.deepEqual(learner.project.progressOf("3c"), {
+      hints: counts.at(-1),
+    });
+  },
+);
 
 Deno.test(
   "solution: only --spoil reveals the solution and the lesson",

@@ -9,14 +9,18 @@ import { parseFaultScript } from "@glomers/cluster/faults";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
-Deno.test("stage: a pass is saved, and the next stage becomes current", async () => {
-  using learner = new Learner("typescript");
-  learner.solve("echo.ts");
-  const { code, text } = await learner.glomers("1", "lib");
-  assert.equal(code, 0, text);
-  assert.deepEqual(learner.project.progressOf("1"), { passed: true });
-  assert.equal(learner.project.current, "2");
-});
+Deno.test(
+  "stage: a pass is saved, and the next stage becomes current",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.solve("echo.ts");
+    const { code, text } = await learner.glomers("1", "lib");
+    assert.equal(code, 0, text);
+    assert.deepEqual(learner.project.progressOf("1"), { passed: true });
+    assert.equal(learner.project.current, "2");
+  },
+);
 
 Deno.test(
   "stage: a program that cannot be loaded fails with 2",

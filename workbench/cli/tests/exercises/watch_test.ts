@@ -46,22 +46,26 @@ Deno.test("watch: the output of a build is no change, and a save during it is bu
   assert.notEqual(watcher.fingerprint(), before);
 });
 
-Deno.test("watch: a change cancels the check before the next one starts", async () => {
-  const stop = new AbortController();
-  const events: string[] = [];
-  let version = 1;
-  await repeatOnChange(() => `${version}`, async (signal) => {
-    const checked = version;
-    events.push(`start ${checked}`);
-    const canceled = new Promise((resolve) => signal.onabort = resolve);
-    if (checked === 1) version++;
-    else stop.abort();
-    await canceled;
-    events.push(`cancel ${checked}`);
-    signal.throwIfAborted();
-  }, stop.signal);
-  assert.deepEqual(events, ["start 1", "cancel 1", "start 2", "cancel 2"]);
-});
+Deno.test(
+  "watch: a change cancels the check before the next one starts",
+  needs("slow"),
+  async () => {
+    const stop = new AbortController();
+    const events: string[] = [];
+    let version = 1;
+    await repeatOnChange(() => `${version}`, async (signal) => {
+      const checked = version;
+      events.push(`start ${checked}`);
+      const canceled = new Promise((resolve) => signal.onabort = resolve);
+      if (checked === 1) version++;
+      else stop.abort();
+      await canceled;
+      events.push(`cancel ${checked}`);
+      signal.throwIfAborted();
+    }, stop.signal);
+    assert.deepEqual(events, ["start 1", "cancel 1", "start 2", "cancel 2"]);
+  },
+);
 
 Deno.test({
   name: "watch: a save that passes moves on, and Ctrl-C ends the command",

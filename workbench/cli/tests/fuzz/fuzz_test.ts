@@ -55,36 +55,40 @@ const SIZE = sized({
   full: "",
 });
 
-Deno.test("fuzz: a failure is shrunk, stored with its script and report, and replayed by the printed command", () =>
-  withStore({}, async (folder) => {
-    const { code, text } = await glomers(
-      folder,
-      `fuzz ${tellAll} --nemesis partition --runs 1000 ${SIZE} --json`,
-    );
-    const {
-      valid,
-      kinds,
-      anomalyCounts,
-      replay,
-      report,
-      before,
-      after,
-      faultScript,
-      reproduced,
-    } = JSON.parse(text);
-    assert.deepEqual([code, valid, reproduced], [1, false, true]);
-    assert.deepEqual(after, { operations: 1, steps: 1 });
-    assert.deepEqual(anomalyCounts, { lost: 1 });
-    assert.ok(before.operations > 1);
-    assert.ok(
-      existsSync(faultScript.file) && existsSync(`${folder}/${report}`),
-    );
-    const again = await glomers(
-      folder,
-      `${argumentsOf(replay)} --json --no-report`,
-    );
-    assert.deepEqual([again.code, JSON.parse(again.text).kinds], [1, kinds]);
-  }));
+Deno.test(
+  "fuzz: a failure is shrunk, stored with its script and report, and replayed by the printed command",
+  needs("slow"),
+  () =>
+    withStore({}, async (folder) => {
+      const { code, text } = await glomers(
+        folder,
+        `fuzz ${tellAll} --nemesis partition --runs 1000 ${SIZE} --json`,
+      );
+      const {
+        valid,
+        kinds,
+        anomalyCounts,
+        replay,
+        report,
+        before,
+        after,
+        faultScript,
+        reproduced,
+      } = JSON.parse(text);
+      assert.deepEqual([code, valid, reproduced], [1, false, true]);
+      assert.deepEqual(after, { operations: 1, steps: 1 });
+      assert.deepEqual(anomalyCounts, { lost: 1 });
+      assert.ok(before.operations > 1);
+      assert.ok(
+        existsSync(faultScript.file) && existsSync(`${folder}/${report}`),
+      );
+      const again = await glomers(
+        folder,
+        `${argumentsOf(replay)} --json --no-report`,
+      );
+      assert.deepEqual([again.code, JSON.parse(again.text).kinds], [1, kinds]);
+    }),
+);
 
 Deno.test(
   "fuzz: the output of each kind of search",

@@ -109,35 +109,39 @@ Deno.test(
   },
 );
 
-Deno.test("--break-at distinguishes the messages that a resumed node handles at once", async () => {
-  using folder = folderWith({
-    "node.ts": `export default (node) => {
+Deno.test(
+  "--break-at distinguishes the messages that a resumed node handles at once",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      "node.ts": `export default (node) => {
       node.onInit(() => void node.after(10, () => {
         node.linKv.write("a", 1).then(() => "first");
         node.linKv.write("b", 1).then(() => "second");
       }));
     }`,
-    "faults.jsonl": [
-      { at: 0, do: "delay", message: 4, by: 100 },
-      { at: 0, do: "delay", message: 5, by: 110 },
-      { at: 50, do: "pause", node: "n0" },
-      { at: 200, do: "resume", node: "n0" },
-    ].map((step) => JSON.stringify(step)).join("\n"),
-  });
-  const file = join(folder.path, "node.ts");
-  const run = parseSimulateOptions([
-    ...FLAGS,
-    ...`--rate 0 --program ${file} --fault-script`.split(" "),
-    join(folder.path, "faults.jsonl"),
-  ]);
-  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
-  const lines: (number | undefined)[] = [];
-  for (const findsBreakpoint of [4, 5]) {
-    const { breakpoint } = await pool.run({ run, findsBreakpoint });
-    lines.push(breakpoint?.site?.line);
-  }
-  assert.deepEqual(lines, [3, 4]);
-});
+      "faults.jsonl": [
+        { at: 0, do: "delay", message: 4, by: 100 },
+        { at: 0, do: "delay", message: 5, by: 110 },
+        { at: 50, do: "pause", node: "n0" },
+        { at: 200, do: "resume", node: "n0" },
+      ].map((step) => JSON.stringify(step)).join("\n"),
+    });
+    const file = join(folder.path, "node.ts");
+    const run = parseSimulateOptions([
+      ...FLAGS,
+      ...`--rate 0 --program ${file} --fault-script`.split(" "),
+      join(folder.path, "faults.jsonl"),
+    ]);
+    await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+    const lines: (number | undefined)[] = [];
+    for (const findsBreakpoint of [4, 5]) {
+      const { breakpoint } = await pool.run({ run, findsBreakpoint });
+      lines.push(breakpoint?.site?.line);
+    }
+    assert.deepEqual(lines, [3, 4]);
+  },
+);
 
 Deno.test(
   "--break-at explains why it cannot pause",

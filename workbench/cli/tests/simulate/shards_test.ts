@@ -6,7 +6,7 @@ import { folderWith, splitArguments } from "@glomers/test-support/system";
 import { merge } from "../../commands/merge.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
 import { simulateCommand } from "../../commands/simulate/simulate.ts";
-import { sized } from "@glomers/test-support";
+import { needs, sized } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -26,18 +26,22 @@ const simulate = (more: string) =>
   );
 
 for (const keepGoing of ["--keep-going", ""]) {
-  Deno.test(`merge: four shards of simulate ${keepGoing} print the same as an unsharded search`, async () => {
-    using folder = folderWith({});
-    const whole = await simulate(keepGoing);
-    assert.equal(whole.code, 1);
-    assert.match(whole.text, /invalid: /);
-    for (let i = 1; i <= 4; i++) {
-      const file = `${folder.path}/${i}.json`;
-      await simulate(`${keepGoing} --shard ${i}/4 --results ${file}`);
-    }
-    const paths = [3, 1, 4, 2].map((i) => `${folder.path}/${i}.json`);
-    assert.deepEqual(await printedSearch(() => merge(paths)), whole);
-  });
+  Deno.test(
+    `merge: four shards of simulate ${keepGoing} print the same as an unsharded search`,
+    needs("slow"),
+    async () => {
+      using folder = folderWith({});
+      const whole = await simulate(keepGoing);
+      assert.equal(whole.code, 1);
+      assert.match(whole.text, /invalid: /);
+      for (let i = 1; i <= 4; i++) {
+        const file = `${folder.path}/${i}.json`;
+        await simulate(`${keepGoing} --shard ${i}/4 --results ${file}`);
+      }
+      const paths = [3, 1, 4, 2].map((i) => `${folder.path}/${i}.json`);
+      assert.deepEqual(await printedSearch(() => merge(paths)), whole);
+    },
+  );
 }
 
 Deno.test("options: --shard is parsed", () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { OPTION_ROWS } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 import { rejections } from "@glomers/test-support/system";
 import { stageIds } from "../../commands/exercises/select_stage.ts";
 import { simulateSyntax } from "../../commands/simulate/options.ts";
@@ -50,31 +50,35 @@ Deno.test("sweep: every number and switch of the option table can be varied", ()
   }
 });
 
-Deno.test("sweep: any text reaches a placeholder unchanged", () => {
-  const word = fc.string({ unit: fc.constantFrom(..."a{x}$&'\"+=- é") }).map((
-    text,
-  ) => text.trim());
-  fc.assert(
-    fc.property(
-      fc.uniqueArray(word, { minLength: 2, maxLength: 4 }),
-      (values) => {
-        const { runs } = parseSweepOptions([
-          "1",
-          `--vary=x=${values}`,
-          "--env=X=<{x}>",
-          "--",
-          "{x}",
-        ]);
-        assert.deepEqual(
-          [...runs.values()].map(({ args, env }) => [args, env]),
-          values.map((
-            value,
-          ) => [value === "" ? [] : [value], [`X=<${value}>`]]),
-        );
-      },
-    ),
-  );
-});
+Deno.test(
+  "sweep: any text reaches a placeholder unchanged",
+  needs("slow"),
+  () => {
+    const word = fc.string({ unit: fc.constantFrom(..."a{x}$&'\"+=- é") }).map((
+      text,
+    ) => text.trim());
+    fc.assert(
+      fc.property(
+        fc.uniqueArray(word, { minLength: 2, maxLength: 4 }),
+        (values) => {
+          const { runs } = parseSweepOptions([
+            "1",
+            `--vary=x=${values}`,
+            "--env=X=<{x}>",
+            "--",
+            "{x}",
+          ]);
+          assert.deepEqual(
+            [...runs.values()].map(({ args, env }) => [args, env]),
+            values.map((
+              value,
+            ) => [value === "" ? [] : [value], [`X=<${value}>`]]),
+          );
+        },
+      ),
+    );
+  },
+);
 
 Deno.test("sweep: any value of --vary gives runs or a usage error", () => {
   const name = fc.constantFrom(

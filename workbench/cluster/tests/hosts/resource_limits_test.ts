@@ -69,13 +69,17 @@ Deno.test(
   },
 );
 
-Deno.test("memory limit: it applies to all modules together, repeatably", async () => {
-  const flags = "--node-count 3 --rate 20 --time-limit 2";
-  const first = await run("hoard", flags);
-  assert.equal(first.valid, false);
-  assertMentions(first.finding, "2048 MiB");
-  assert.deepEqual(await run("hoard", flags), first);
-});
+Deno.test(
+  "memory limit: it applies to all modules together, repeatably",
+  needs("slow"),
+  async () => {
+    const flags = "--node-count 3 --rate 20 --time-limit 2";
+    const first = await run("hoard", flags);
+    assert.equal(first.valid, false);
+    assertMentions(first.finding, "2048 MiB");
+    assert.deepEqual(await run("hoard", flags), first);
+  },
+);
 
 Deno.test(
   "memory limit: a killed module releases its memory",
@@ -91,8 +95,15 @@ Deno.test(
   },
 );
 
-Deno.test("memory limit: it is the finding if a module crashes above it", async () => {
-  const { valid, finding } = await run("leak", "--node-count 1 --time-limit 1");
-  assert.equal(valid, false);
-  assertMentions(finding, "2048 MiB");
-});
+Deno.test(
+  "memory limit: it is the finding if a module crashes above it",
+  needs("slow"),
+  async () => {
+    const { valid, finding } = await run(
+      "leak",
+      "--node-count 1 --time-limit 1",
+    );
+    assert.equal(valid, false);
+    assertMentions(finding, "2048 MiB");
+  },
+);

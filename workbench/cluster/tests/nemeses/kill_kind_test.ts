@@ -12,6 +12,7 @@ import { type RunOptions } from "../../options/run_options.ts";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../options/flags/parse.ts";
 import { wordsFor } from "../../options/flags/replay_command.ts";
+import { needs } from "@glomers/test-support";
 
 const FLAGS = "-w echo --program x --node-count 1 --rate 1 --disk --seed 1 " +
   "--time-limit 100 --nemesis-interval 1";
@@ -40,33 +41,43 @@ async function run(flags: string, overrides: Partial<RunOptions> = {}) {
   return { intact, kills: history.filter(({ f }) => f === "kill") };
 }
 
-Deno.test("kill kinds: --p-crash selects the kinds and leaves the schedule of kills unchanged", async () => {
-  const power = await run("--nemesis kill");
-  const crashes = await run("--nemesis kill --p-crash 1");
-  const mixed = await run("--nemesis kill --p-crash 0.5");
-  assert.deepEqual(new Set(power.intact), new Set([false]));
-  assert.deepEqual(new Set(crashes.intact), new Set([true]));
-  assert.deepEqual(new Set(mixed.intact), new Set([true, false]));
-  assert.deepEqual(
-    mixed.kills.filter(({ value }) => Array.isArray(value) && value.length > 0)
-      .map(({ kind }) => kind === "crash"),
-    mixed.intact,
-  );
-  assert.deepEqual(
-    mixed.kills.map(({ time }) => time),
-    power.kills.map(({ time }) => time),
-  );
-});
+Deno.test(
+  "kill kinds: --p-crash selects the kinds and leaves the schedule of kills unchanged",
+  needs("slow"),
+  async () => {
+    const power = await run("--nemesis kill");
+    const crashes = await run("--nemesis kill --p-crash 1");
+    const mixed = await run("--nemesis kill --p-crash 0.5");
+    assert.deepEqual(new Set(power.intact), new Set([false]));
+    assert.deepEqual(new Set(crashes.intact), new Set([true]));
+    assert.deepEqual(new Set(mixed.intact), new Set([true, false]));
+    assert.deepEqual(
+      mixed.kills.filter(({ value }) =>
+        Array.isArray(value) && value.length > 0
+      )
+        .map(({ kind }) => kind === "crash"),
+      mixed.intact,
+    );
+    assert.deepEqual(
+      mixed.kills.map(({ time }) => time),
+      power.kills.map(({ time }) => time),
+    );
+  },
+);
 
-Deno.test("kill kinds: a kill keeps its kind when earlier kills are left out", async () => {
-  const flags = "--nemesis kill --p-crash 0.5";
-  const all = await run(flags);
-  const later = await run(`${flags} --keep-faults 3-1000`);
-  assert.deepEqual(
-    later.kills.map(({ kind }) => kind),
-    all.kills.slice(3).map(({ kind }) => kind),
-  );
-});
+Deno.test(
+  "kill kinds: a kill keeps its kind when earlier kills are left out",
+  needs("slow"),
+  async () => {
+    const flags = "--nemesis kill --p-crash 0.5";
+    const all = await run(flags);
+    const later = await run(`${flags} --keep-faults 3-1000`);
+    assert.deepEqual(
+      later.kills.map(({ kind }) => kind),
+      all.kills.slice(3).map(({ kind }) => kind),
+    );
+  },
+);
 
 Deno.test("kill kinds: a replay command includes --p-crash only if it was given", () => {
   const options = parseRun(`${FLAGS} --p-crash 0.5`.split(" "));

@@ -96,22 +96,26 @@ Deno.test("membership: a store that hands over its data stays valid while nodes 
   }
 });
 
-Deno.test("membership: a store that loses a removed member's data is caught", async (t) => {
-  const { valid, findings } = await run(
-    members("lin-kv", { handsOver: false }),
-    `${REGISTERS} --seed lost`,
-  );
-  assert.equal(valid, false);
-  assert.equal(findings[0].type, "forgotten");
-  const twin = await run(
-    members("g-set", { handsOver: false }),
-    `${REGISTERS.replace("lin-kv", "g-set")} --seed lost`,
-  );
-  assert.equal(twin.valid, false);
-  assert.equal(twin.findings[0].type, "lost");
-  const [removal] = faultPeriods(twin.history);
-  await wording.assert(t, meanwhile([removal], twin.history), [NUMBERS]);
-});
+Deno.test(
+  "membership: a store that loses a removed member's data is caught",
+  needs("slow"),
+  async (t) => {
+    const { valid, findings } = await run(
+      members("lin-kv", { handsOver: false }),
+      `${REGISTERS} --seed lost`,
+    );
+    assert.equal(valid, false);
+    assert.equal(findings[0].type, "forgotten");
+    const twin = await run(
+      members("g-set", { handsOver: false }),
+      `${REGISTERS.replace("lin-kv", "g-set")} --seed lost`,
+    );
+    assert.equal(twin.valid, false);
+    assert.equal(twin.findings[0].type, "lost");
+    const [removal] = faultPeriods(twin.history);
+    await wording.assert(t, meanwhile([removal], twin.history), [NUMBERS]);
+  },
+);
 
 Deno.test("membership: all nodes are members again before the final reads", async () => {
   for (let seed = 0; seed < tries(5); seed++) {
@@ -316,21 +320,25 @@ Deno.test("membership: a fault does not end until its pending request completes"
   assert.equal(nemesis.asked[1], nemesis.asked[0].replace("remove", "add"));
 });
 
-Deno.test("membership: a removal that a pause delays until after the addition is undone", async () => {
-  // With these seeds, such a removal used to make final reads fail.
-  for (const seed of ["s5", "s17", "s18", "s19", "s20"]) {
-    const { valid, history } = await run(
-      members("g-set"),
-      "-w g-set --node-count 5 --rate 40 --time-limit 15 --latency 50 " +
-        "--latency-dist exponential --nemesis membership,pause,partition " +
-        `--nemesis-interval 2 --seed ${seed}`,
-    );
-    assert.equal(valid, true);
-    for (const { final, type } of history) {
-      if (final) assert.ok(type === "invoke" || type === "ok", type);
+Deno.test(
+  "membership: a removal that a pause delays until after the addition is undone",
+  needs("slow"),
+  async () => {
+    // With these seeds, such a removal used to make final reads fail.
+    for (const seed of ["s5", "s17", "s18", "s19", "s20"]) {
+      const { valid, history } = await run(
+        members("g-set"),
+        "-w g-set --node-count 5 --rate 40 --time-limit 15 --latency 50 " +
+          "--latency-dist exponential --nemesis membership,pause,partition " +
+          `--nemesis-interval 2 --seed ${seed}`,
+      );
+      assert.equal(valid, true);
+      for (const { final, type } of history) {
+        if (final) assert.ok(type === "invoke" || type === "ok", type);
+      }
     }
-  }
-});
+  },
+);
 
 Deno.test("membership: a rejected change has no effect, and a rejected addition is retried", async (t) => {
   let isReady = false;

@@ -12,7 +12,7 @@ import { type Grudge } from "../../network/network.ts";
 import { oneWay } from "../../nemeses/one_way.ts";
 import { simulate } from "../../run/run.ts";
 import { type Simulation } from "../../run/simulation.ts";
-import { loadWording, NUMBERS, tries } from "@glomers/test-support";
+import { loadWording, needs, NUMBERS, tries } from "@glomers/test-support";
 import { faultPeriods, meanwhile } from "@glomers/checkers/run";
 import { kindsOf } from "../../run/test_result.ts";
 
@@ -105,20 +105,24 @@ function run(program: Program, nemesis: string, seed: number) {
   return simulate(parseTestOptions(flags.split(" ")), program);
 }
 
-Deno.test("one-way: a program that assumes symmetric links fails, although it tolerates partitions", async (t) => {
-  const caught: Simulation[] = [];
-  for (let seed = 0; seed < 5; seed++) {
-    if (seed >= tries(5) && caught.length >= 3) break;
-    if (seed < tries(5)) {
-      assert.equal((await run(set(true), "one-way", seed)).valid, true);
-      assert.equal((await run(set(false), "partition", seed)).valid, true);
+Deno.test(
+  "one-way: a program that assumes symmetric links fails, although it tolerates partitions",
+  needs("slow"),
+  async (t) => {
+    const caught: Simulation[] = [];
+    for (let seed = 0; seed < 5; seed++) {
+      if (seed >= tries(5) && caught.length >= 3) break;
+      if (seed < tries(5)) {
+        assert.equal((await run(set(true), "one-way", seed)).valid, true);
+        assert.equal((await run(set(false), "partition", seed)).valid, true);
+      }
+      const result = await run(set(false), "one-way", seed);
+      if (result.valid === false) caught.push(result);
     }
-    const result = await run(set(false), "one-way", seed);
-    if (result.valid === false) caught.push(result);
-  }
-  assert.ok(caught.length >= 3, `${caught.length} of 5`);
-  assert.ok(kindsOf(caught[0]).includes("lost"));
-  const { history } = caught[0];
-  const [first] = faultPeriods(history);
-  await wording.assert(t, meanwhile([first], history), [NUMBERS]);
-});
+    assert.ok(caught.length >= 3, `${caught.length} of 5`);
+    assert.ok(kindsOf(caught[0]).includes("lost"));
+    const { history } = caught[0];
+    const [first] = faultPeriods(history);
+    await wording.assert(t, meanwhile([first], history), [NUMBERS]);
+  },
+);

@@ -3,6 +3,7 @@ import { message, type Node, type Program } from "@glomers/maelstrom";
 import { txn } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
+import { needs } from "@glomers/test-support";
 
 function run(program: Program, flags: string) {
   return simulate(
@@ -15,14 +16,18 @@ function run(program: Program, flags: string) {
 const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +
   "--p-loss 0.05 --p-duplicate 0.05 --latency 10 --latency-dist exponential";
 
-Deno.test("simulation: one seed gives the same journal twice", async () => {
-  const flags = `-w txn-rw-register --node-count 3 --rate 100 ${FAULTS} ` +
-    "--time-limit 10";
-  const [a, b] = [await run(txn, flags), await run(txn, flags)];
-  const text = [...a.journal.lines()].join("");
-  assert.ok(text.length > 10_000);
-  assert.equal(text, [...b.journal.lines()].join(""));
-});
+Deno.test(
+  "simulation: one seed gives the same journal twice",
+  needs("slow"),
+  async () => {
+    const flags = `-w txn-rw-register --node-count 3 --rate 100 ${FAULTS} ` +
+      "--time-limit 10";
+    const [a, b] = [await run(txn, flags), await run(txn, flags)];
+    const text = [...a.journal.lines()].join("");
+    assert.ok(text.length > 10_000);
+    assert.equal(text, [...b.journal.lines()].join(""));
+  },
+);
 
 for (
   const [where, prepare] of [

@@ -9,6 +9,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { Random } from "@glomers/common/random";
 import { simulate } from "../../run/run.ts";
 import { kafka } from "../../workloads/kafka.ts";
+import { needs } from "@glomers/test-support";
 
 const CONCURRENCY = 10;
 
@@ -265,41 +266,45 @@ Deno.test("kafka client: definite errors fail, other errors are indeterminate, a
   assert.equal(valid, "unknown"); // no operation succeeded
 });
 
-Deno.test("kafka client: after a failed commit, the next poll starts at the same offsets", async () => {
-  const refusing = (node: Node) => {
-    const logs = new Map<string, [number, unknown][]>();
-    let committed: Record<string, number> = {};
-    node.serve("kafka", {
-      send({ key, msg }) {
-        const log = logs.getOrInsert(key, []);
-        return { type: "send_ok", offset: log.push([log.length, msg]) - 1 };
-      },
-      poll: ({ offsets }) => ({
-        type: "poll_ok",
-        msgs: Object.fromEntries(
-          Object.entries(offsets).map(([key, from]) => [
-            key,
-            logs.get(key)?.slice(from) ?? [],
-          ]),
-        ),
-      }),
-      commit_offsets({ offsets }) {
-        if (node.random() < 0.2) {
-          throw new RpcError(ErrorCode.temporarilyUnavailable, "not now");
-        }
-        committed = { ...committed, ...offsets };
-        return { type: "commit_offsets_ok" };
-      },
-      list_committed_offsets: () => ({
-        type: "list_committed_offsets_ok",
-        offsets: committed,
-      }),
-    });
-  };
-  const result = await run(
-    refusing,
-    "--concurrency 4 --rate 200 --time-limit 30",
-  );
-  assert.equal(result.valid, true, result.explanation.join("\n"));
-  assert.ok(Number(result.stats.details?.failCount) > 100);
-});
+Deno.test(
+  "kafka client: after a failed commit, the next poll starts at the same offsets",
+  needs("slow"),
+  async () => {
+    const refusing = (node: Node) => {
+      const logs = new Map<string, [number, unknown][]>();
+      let committed: Record<string, number> = {};
+      node.serve("kafka", {
+        send({ key, msg }) {
+          const log = logs.getOrInsert(key, []);
+          return { type: "send_ok", offset: log.push([log.length, msg]) - 1 };
+        },
+        poll: ({ offsets }) => ({
+          type: "poll_ok",
+          msgs: Object.fromEntries(
+            Object.entries(offsets).map(([key, from]) => [
+              key,
+              logs.get(key)?.slice(from) ?? [],
+            ]),
+          ),
+        }),
+        commit_offsets({ offsets }) {
+          if (node.random() < 0.2) {
+            throw new RpcError(ErrorCode.temporarilyUnavailable, "not now");
+          }
+          committed = { ...committed, ...offsets };
+          return { type: "commit_offsets_ok" };
+        },
+        list_committed_offsets: () => ({
+          type: "list_committed_offsets_ok",
+          offsets: committed,
+        }),
+      });
+    };
+    const result = await run(
+      refusing,
+      "--concurrency 4 --rate 200 --time-limit 30",
+    );
+    assert.equal(result.valid, true, result.explanation.join("\n"));
+    assert.ok(Number(result.stats.details?.failCount) > 100);
+  },
+);

@@ -142,38 +142,43 @@ Deno.test(
   },
 );
 
-Deno.test("custom workload: each invalid file gives a clear error", async (t) => {
-  const cwd = await folder({
-    "empty.ts": "",
-    "broken.ts": "export default missing;",
-    "named.ts": workload.replace('"max-register"', '"Max Register"'),
-    "kind.ts": workload.replace('number("count"', 'number("cuont"'),
-    "default.ts": workload.replace("default: 1_000_000", "default: 0"),
-    "twice.ts": workload.replace('"max-value"', '"rate"'),
-  });
-  for (
-    const file of [
-      "none.ts",
-      "empty.ts",
-      "broken.ts",
-      "named.ts",
-      "kind.ts",
-      "default.ts",
-      "twice.ts",
-    ] as const
-  ) {
-    const args = ["-w", `${cwd}/${file}`, "--bin", "./node.sh"];
-    const message = await wording.rejects(
-      t,
-      loadCustomWorkload(args).then(() => parseTestOptions(args)),
-      (error: unknown) =>
-        error instanceof UsageError || error instanceof RunError,
-    );
-    if (file === "broken.ts") assertMentions(message, "missing is not defined");
-    else assert.doesNotMatch(message, /^ +at /m);
-  }
-  await Deno.remove(cwd, { recursive: true });
-});
+Deno.test(
+  "custom workload: each invalid file gives a clear error",
+  needs("slow"),
+  async (t) => {
+    const cwd = await folder({
+      "empty.ts": "",
+      "broken.ts": "export default missing;",
+      "named.ts": workload.replace('"max-register"', '"Max Register"'),
+      "kind.ts": workload.replace('number("count"', 'number("cuont"'),
+      "default.ts": workload.replace("default: 1_000_000", "default: 0"),
+      "twice.ts": workload.replace('"max-value"', '"rate"'),
+    });
+    for (
+      const file of [
+        "none.ts",
+        "empty.ts",
+        "broken.ts",
+        "named.ts",
+        "kind.ts",
+        "default.ts",
+        "twice.ts",
+      ] as const
+    ) {
+      const args = ["-w", `${cwd}/${file}`, "--bin", "./node.sh"];
+      const message = await wording.rejects(
+        t,
+        loadCustomWorkload(args).then(() => parseTestOptions(args)),
+        (error: unknown) =>
+          error instanceof UsageError || error instanceof RunError,
+      );
+      if (file === "broken.ts") {
+        assertMentions(message, "missing is not defined");
+      } else assert.doesNotMatch(message, /^ +at /m);
+    }
+    await Deno.remove(cwd, { recursive: true });
+  },
+);
 
 Deno.test("custom workload: a checker can describe the faults during an operation", () => {
   const op = (

@@ -86,47 +86,57 @@ Deno.test("checkStage: a figure that equals its limit fails", async () => {
   assert.deepEqual(result.exceeded, ["median"]);
 });
 
-Deno.test("checkStage: an invalid benchmark run fails", async () => {
-  const { benchmark } = stageNamed("3b");
-  const neverForwards = floodGrid(0);
-  const result = await check({ ...fewSeeds("3a"), benchmark }, neverForwards);
-  assert.equal(result.status, "failed");
-  assert.deepEqual(statusesOf(result), ["passed", "passed", "passed"]);
-  assert.equal(result.first?.verdict.valid, false);
-});
+Deno.test(
+  "checkStage: an invalid benchmark run fails",
+  needs("slow"),
+  async () => {
+    const { benchmark } = stageNamed("3b");
+    const neverForwards = floodGrid(0);
+    const result = await check({ ...fewSeeds("3a"), benchmark }, neverForwards);
+    assert.equal(result.status, "failed");
+    assert.deepEqual(statusesOf(result), ["passed", "passed", "passed"]);
+    assert.equal(result.first?.verdict.valid, false);
+  },
+);
 
-Deno.test("checkStage: seeds and shrinking have budgets", async () => {
-  const stage = stageNamed("3c");
-  const failure: Verdict = {
-    ...abortedVerdict("test"),
-    isAborted: false,
-    mainOperations: 1000,
-  };
-  const success: Verdict = { ...failure, valid: true, kinds: [] };
-  async function countRuns(isExecutable: boolean): Promise<number> {
-    let runs = 0;
-    // Only the original run fails, so shrinking tries every candidate.
-    let original: string | undefined;
-    const run = (job: SeedJob) => {
-      runs++;
-      const text = JSON.stringify(job.run);
-      return Promise.resolve(text === (original ??= text) ? failure : success);
+Deno.test(
+  "checkStage: seeds and shrinking have budgets",
+  needs("slow"),
+  async () => {
+    const stage = stageNamed("3c");
+    const failure: Verdict = {
+      ...abortedVerdict("test"),
+      isAborted: false,
+      mainOperations: 1000,
     };
-    const runner: Seeds = { all: (jobs) => inOrder(jobs, run, 1) };
-    await checkStage(stage, { program: "node", isExecutable, runner });
-    return runs;
-  }
-  for (
-    const [isExecutable, budget] of [[false, STAGE_SHRINK_RUNS], [
-      true,
-      TRACED_STAGE_SHRINK_RUNS,
-    ]] as const
-  ) {
-    const spent = await countRuns(isExecutable) -
-      seedCount(stage, isExecutable);
-    assert.ok(budget / 2 < spent && spent <= budget, `${spent} of ${budget}`);
-  }
-});
+    const success: Verdict = { ...failure, valid: true, kinds: [] };
+    async function countRuns(isExecutable: boolean): Promise<number> {
+      let runs = 0;
+      // Only the original run fails, so shrinking tries every candidate.
+      let original: string | undefined;
+      const run = (job: SeedJob) => {
+        runs++;
+        const text = JSON.stringify(job.run);
+        return Promise.resolve(
+          text === (original ??= text) ? failure : success,
+        );
+      };
+      const runner: Seeds = { all: (jobs) => inOrder(jobs, run, 1) };
+      await checkStage(stage, { program: "node", isExecutable, runner });
+      return runs;
+    }
+    for (
+      const [isExecutable, budget] of [[false, STAGE_SHRINK_RUNS], [
+        true,
+        TRACED_STAGE_SHRINK_RUNS,
+      ]] as const
+    ) {
+      const spent = await countRuns(isExecutable) -
+        seedCount(stage, isExecutable);
+      assert.ok(budget / 2 < spent && spent <= budget, `${spent} of ${budget}`);
+    }
+  },
+);
 
 Deno.test("checkStage: an aborted check rejects", async () => {
   const controller = new AbortController();
@@ -249,13 +259,19 @@ for (
   });
 }
 
-Deno.test("checkStage: fly.io's test has a long partition, but none that Maelstrom cannot draw", async () => {
-  for (const [seconds, expected] of [[17, "failed"], [21, "passed"]] as const) {
-    const { status } = await check(stageNamed("3c"), retryFor(seconds), {
-      level: "fly.io",
-      stopAtFirstFailure: true,
-      reduce: (failure) => Promise.resolve({ ...failure, runs: 0 }),
-    });
-    assert.equal(status, expected);
-  }
-});
+Deno.test(
+  "checkStage: fly.io's test has a long partition, but none that Maelstrom cannot draw",
+  needs("slow"),
+  async () => {
+    for (
+      const [seconds, expected] of [[17, "failed"], [21, "passed"]] as const
+    ) {
+      const { status } = await check(stageNamed("3c"), retryFor(seconds), {
+        level: "fly.io",
+        stopAtFirstFailure: true,
+        reduce: (failure) => Promise.resolve({ ...failure, runs: 0 }),
+      });
+      assert.equal(status, expected);
+    }
+  },
+);

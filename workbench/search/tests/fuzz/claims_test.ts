@@ -95,22 +95,26 @@ Deno.test("fuzz claims: random faults never exceed their limits", () => {
   }
 });
 
-Deno.test("fuzz claims: chosen drops stay within the loss rate, and delays are bounded", async () => {
-  const runs = await runsOf(
-    counter,
-    "-w g-counter --p-loss 0.02",
-    sized({ quick: 10, full: 40 }),
-  );
-  for (const { adversary, net } of runs) {
-    assert.ok(
-      (adversary?.counts.drop ?? 0) <= Math.ceil(0.02 * net.servers.msgCount),
+Deno.test(
+  "fuzz claims: chosen drops stay within the loss rate, and delays are bounded",
+  needs("slow"),
+  async () => {
+    const runs = await runsOf(
+      counter,
+      "-w g-counter --p-loss 0.02",
+      sized({ quick: 10, full: 40 }),
     );
-    for (const step of adversary?.steps ?? []) {
-      if (step.do === "delay") assert.ok(step.by <= MAX_HOLD + 1);
+    for (const { adversary, net } of runs) {
+      assert.ok(
+        (adversary?.counts.drop ?? 0) <= Math.ceil(0.02 * net.servers.msgCount),
+      );
+      for (const step of adversary?.steps ?? []) {
+        if (step.do === "delay") assert.ok(step.by <= MAX_HOLD + 1);
+      }
     }
-  }
-  assert.ok(runs.some(({ adversary }) => adversary?.counts.drop));
-});
+    assert.ok(runs.some(({ adversary }) => adversary?.counts.drop));
+  },
+);
 
 Deno.test(
   "fuzz claims: a majority of the nodes is never asked to leave",
@@ -147,22 +151,26 @@ Deno.test("fuzz claims: a deadline is checked only in runs without slow or lasti
   }
 });
 
-Deno.test("fuzz claims: recovery is also checked in other runs, if they are fast enough for the deadline", () => {
-  const checkedWith = (within: number): FuzzJob[] => {
-    const flags = `--disk --recovers-within ${within} --p-loss 0.1`;
-    return jobsOf(flags, 300)
-      .filter(({ run }) => run.recoversWithinSeconds === undefined)
-      .map((job) => withRecovery(spaceOf(flags), job))
-      .filter(({ run }) => run.recoversWithinSeconds === within);
-  };
-  assert.ok(checkedWith(10).length > 150);
-  assert.ok(checkedWith(0.1).length < checkedWith(10).length / 2);
-  for (const { run } of checkedWith(1)) {
-    const requests = run.rate * run.timeLimitSeconds;
-    assert.ok(requests * (run.latencyMs + run.diskLatencyMs) <= 1000);
-    assert.deepEqual([run.pLoss, run.endsAtRecovery], [0, true]);
-  }
-});
+Deno.test(
+  "fuzz claims: recovery is also checked in other runs, if they are fast enough for the deadline",
+  needs("slow"),
+  () => {
+    const checkedWith = (within: number): FuzzJob[] => {
+      const flags = `--disk --recovers-within ${within} --p-loss 0.1`;
+      return jobsOf(flags, 300)
+        .filter(({ run }) => run.recoversWithinSeconds === undefined)
+        .map((job) => withRecovery(spaceOf(flags), job))
+        .filter(({ run }) => run.recoversWithinSeconds === within);
+    };
+    assert.ok(checkedWith(10).length > 150);
+    assert.ok(checkedWith(0.1).length < checkedWith(10).length / 2);
+    for (const { run } of checkedWith(1)) {
+      const requests = run.rate * run.timeLimitSeconds;
+      assert.ok(requests * (run.latencyMs + run.diskLatencyMs) <= 1000);
+      assert.deepEqual([run.pLoss, run.endsAtRecovery], [0, true]);
+    }
+  },
+);
 
 Deno.test("fuzz claims: a setting that is given keeps its value, and the others vary", () => {
   const flags =

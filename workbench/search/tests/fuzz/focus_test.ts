@@ -76,20 +76,28 @@ const countBetween = (
   high: number,
 ): number => values.filter((value) => low < value && value < high).length;
 
-Deno.test("focus: a node restarts just after it has sent a peer a message with unsynced data", async () => {
-  const { start: offsets = [] } = await offsetsOf(
-    jobsWith("unsynced", "--disk --nemesis kill"),
-  );
-  assert.ok(countBetween(offsets, 0, 0.2) >= 20);
-});
+Deno.test(
+  "focus: a node restarts just after it has sent a peer a message with unsynced data",
+  needs("slow"),
+  async () => {
+    const { start: offsets = [] } = await offsetsOf(
+      jobsWith("unsynced", "--disk --nemesis kill"),
+    );
+    assert.ok(countBetween(offsets, 0, 0.2) >= 20);
+  },
+);
 
-Deno.test("focus: a test of durability combines such restarts with partitions", async () => {
-  const jobs = jobsWith("durability", "--disk --nemesis kill,partition");
-  const offsets = await offsetsOf(jobs);
-  for (const kind of ["start", "cut"] as const) {
-    assert.ok(countBetween(offsets[kind] ?? [], 0, 0.2) >= 20, kind);
-  }
-});
+Deno.test(
+  "focus: a test of durability combines such restarts with partitions",
+  needs("slow"),
+  async () => {
+    const jobs = jobsWith("durability", "--disk --nemesis kill,partition");
+    const offsets = await offsetsOf(jobs);
+    for (const kind of ["start", "cut"] as const) {
+      assert.ok(countBetween(offsets[kind] ?? [], 0, 0.2) >= 20, kind);
+    }
+  },
+);
 
 Deno.test("focus: a run needs the claim for its faults, and keeps fixed settings", () => {
   assert.deepEqual(jobsWith("unsynced", "--disk --nemesis pause"), []);
@@ -160,17 +168,23 @@ Deno.test(
 );
 
 for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
-  Deno.test(`focus: a chain under ${claims} replays, and holds no message twice`, async () => {
-    for (const { run, faultPlan } of jobsWith("chain", `--nemesis ${claims}`)) {
-      const program = recovering(() => {});
-      const live = await simulate(run, program, {
-        faultPlan,
-        keepJournal: true,
-      });
-      await assertReplays(run, program, live);
-      const ids = (live.adversary?.steps ?? [])
-        .flatMap((step) => "message" in step ? [step.message] : []);
-      assert.equal(new Set(ids).size, ids.length);
-    }
-  });
+  Deno.test(
+    `focus: a chain under ${claims} replays, and holds no message twice`,
+    needs("slow"),
+    async () => {
+      for (
+        const { run, faultPlan } of jobsWith("chain", `--nemesis ${claims}`)
+      ) {
+        const program = recovering(() => {});
+        const live = await simulate(run, program, {
+          faultPlan,
+          keepJournal: true,
+        });
+        await assertReplays(run, program, live);
+        const ids = (live.adversary?.steps ?? [])
+          .flatMap((step) => "message" in step ? [step.message] : []);
+        assert.equal(new Set(ids).size, ids.length);
+      }
+    },
+  );
 }

@@ -126,10 +126,14 @@ let raceSearch: Promise<FuzzResult[]> | undefined;
 /** Searches for the bug of `racyIds`, once for all tests. */
 const searchRace = () => raceSearch ??= search(racyIds, racyFlags, 100);
 
-Deno.test("fuzzer: phases that end at events hit a window of under 1 ms", async () => {
-  const results = await searchRace();
-  assert.deepEqual(results.at(-1)?.verdict.kinds, ["duplicated"]);
-});
+Deno.test(
+  "fuzzer: phases that end at events hit a window of under 1 ms",
+  needs("slow"),
+  async () => {
+    const results = await searchRace();
+    assert.deepEqual(results.at(-1)?.verdict.kinds, ["duplicated"]);
+  },
+);
 
 /** Sends heartbeats, and complains once a peer has been silent for too long. */
 const watchful = (timeout: number): Program => (node) => {
@@ -212,16 +216,20 @@ Deno.test("fuzzer: shrinking stops at its budget of runs, and says so", async ()
   assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
 });
 
-Deno.test("fuzzer: a seed selects the same runs for any number of workers", async () => {
-  const jobsWith = async (size: number) =>
-    (await search(
-      racyIds,
-      "-w unique-ids --disk --nemesis pause",
-      sized({ quick: 12, full: 60 }),
-      size,
-    )).map(({ job }) => job);
-  assert.deepEqual(await jobsWith(1), await jobsWith(16));
-});
+Deno.test(
+  "fuzzer: a seed selects the same runs for any number of workers",
+  needs("slow"),
+  async () => {
+    const jobsWith = async (size: number) =>
+      (await search(
+        racyIds,
+        "-w unique-ids --disk --nemesis pause",
+        sized({ quick: 12, full: 60 }),
+        size,
+      )).map(({ job }) => job);
+    assert.deepEqual(await jobsWith(1), await jobsWith(16));
+  },
+);
 
 /** A runner whose verdicts depend on the number in the seed. */
 const scripted = (verdictFor: (number: number) => Promise<Verdict>) => ({

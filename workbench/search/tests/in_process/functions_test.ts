@@ -25,19 +25,23 @@ Deno.test(
   },
 );
 
-Deno.test("functions: a failure is shrunk, and its printed statement repeats it", async () => {
-  using file = programFile(LOCAL_SET);
-  const { message, failure } = await errorOf(
-    fuzz(file.url, { workload: "g-set", nodeCount: 2 }),
-  );
-  assert.match(message, /to 1 operation/);
-  assert.ok(failure.path);
-  const [statement] = /simulate\(program.*?^\}\);/ms.exec(message)!;
-  const pasted = new Function("simulate", "program", `return ${statement}`);
-  const again = await errorOf(pasted(simulate, file.url));
-  assert.deepEqual(again.failure.findings, failure.findings);
-  assert.deepEqual(again.failure.replay, failure.replay);
-});
+Deno.test(
+  "functions: a failure is shrunk, and its printed statement repeats it",
+  needs("slow"),
+  async () => {
+    using file = programFile(LOCAL_SET);
+    const { message, failure } = await errorOf(
+      fuzz(file.url, { workload: "g-set", nodeCount: 2 }),
+    );
+    assert.match(message, /to 1 operation/);
+    assert.ok(failure.path);
+    const [statement] = /simulate\(program.*?^\}\);/ms.exec(message)!;
+    const pasted = new Function("simulate", "program", `return ${statement}`);
+    const again = await errorOf(pasted(simulate, file.url));
+    assert.deepEqual(again.failure.findings, failure.findings);
+    assert.deepEqual(again.failure.replay, failure.replay);
+  },
+);
 
 Deno.test("functions: an unknown verdict rejects", async () => {
   const { failure } = await errorOf(fuzz(echo, { ...ECHO, rate: 0, runs: 3 }));
@@ -132,8 +136,13 @@ Deno.test(
 );
 
 for (const visible of ["", "rounds++;"]) {
-  Deno.test(`path: messages appear if the state is in a closure ${visible && "beside a variable"}`, async () => {
-    using file = programFile(`import { message, string } from "glomers";
+  Deno.test(
+    `path: messages appear if the state is in a closure ${
+      visible && "beside a variable"
+    }`,
+    needs("slow"),
+    async () => {
+      using file = programFile(`import { message, string } from "glomers";
 const state = message("state", { text: string });
 function createBox() {
   let items = [];
@@ -155,12 +164,13 @@ export default function set(node) {
     if (box().length === 0) box(JSON.parse(atob(text)));
   });
 }`);
-    const { message } = await errorOf(
-      fuzz(file.url, { workload: "g-set", nodeCount: 2 }),
-    );
-    assert.match(message, /n0 → n1 state/);
-    assert.match(message, /n1 → n0 state/);
-  });
+      const { message } = await errorOf(
+        fuzz(file.url, { workload: "g-set", nodeCount: 2 }),
+      );
+      assert.match(message, /n0 → n1 state/);
+      assert.match(message, /n1 → n0 state/);
+    },
+  );
 }
 
 Deno.test("functions: a node may import a module at run time", async () => {
@@ -189,21 +199,25 @@ Deno.test("functions: the notes name a fault that never happened", async () => {
   }
 });
 
-Deno.test("path: a failure that needs a clock to jump shows that jump", async () => {
-  function set(node: Node): void {
-    const value: unknown[] = [];
-    let latest = 0;
-    node.serve("g-set", {
-      add({ element }) {
-        if (node.now() >= latest) value.push(element);
-        latest = node.now();
-        return { type: "add_ok" };
-      },
-      read: () => ({ type: "read_ok", value }),
-    });
-  }
-  const { message } = await errorOf(
-    fuzz(set, { workload: "g-set", nodeCount: 1, clockSkew: 1000 }),
-  );
-  assert.match(message, /The clock of n0 jumped by -\d/);
-});
+Deno.test(
+  "path: a failure that needs a clock to jump shows that jump",
+  needs("slow"),
+  async () => {
+    function set(node: Node): void {
+      const value: unknown[] = [];
+      let latest = 0;
+      node.serve("g-set", {
+        add({ element }) {
+          if (node.now() >= latest) value.push(element);
+          latest = node.now();
+          return { type: "add_ok" };
+        },
+        read: () => ({ type: "read_ok", value }),
+      });
+    }
+    const { message } = await errorOf(
+      fuzz(set, { workload: "g-set", nodeCount: 1, clockSkew: 1000 }),
+    );
+    assert.match(message, /The clock of n0 jumped by -\d/);
+  },
+);

@@ -36,21 +36,29 @@ async function runInWorker(source: string) {
   return await pool.run({ run: parseRun([...common, "--program", program]) });
 }
 
-Deno.test("internal errors: an error of the simulator in a worker is no verdict", async () => {
-  await assert.rejects(
-    runInWorker(nodeThatBreaks("Array.prototype.filter", "run/verdict.ts")),
-    (error) =>
-      error instanceof InternalError && error.message.includes("planted"),
-  );
-});
+Deno.test(
+  "internal errors: an error of the simulator in a worker is no verdict",
+  needs("slow"),
+  async () => {
+    await assert.rejects(
+      runInWorker(nodeThatBreaks("Array.prototype.filter", "run/verdict.ts")),
+      (error) =>
+        error instanceof InternalError && error.message.includes("planted"),
+    );
+  },
+);
 
-Deno.test("internal errors: a node's error is its failure, whatever its text", async () => {
-  const { valid, isAborted } = await runInWorker(`export default () => {
+Deno.test(
+  "internal errors: a node's error is its failure, whatever its text",
+  needs("slow"),
+  async () => {
+    const { valid, isAborted } = await runInWorker(`export default () => {
     throw new TypeError("Requires write access to the log, run again later");
   };`);
-  assert.equal(valid, false);
-  assert.equal(isAborted, undefined);
-});
+    assert.equal(valid, false);
+    assert.equal(isAborted, undefined);
+  },
+);
 
 Deno.test("internal errors: a worker that cannot start gives no verdict", async () => {
   using folder = folderWith({ "worker.js": 'throw new TypeError("planted");' });

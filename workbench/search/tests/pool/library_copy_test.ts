@@ -156,17 +156,21 @@ Deno.test(
   },
 );
 
-Deno.test("library copy: an exception in the copy is the node's failure", async () => {
-  const { valid, text } = await runEcho(
-    'import type { Node } from "glomers";',
-    copyWith({
-      "node/node.ts":
-        'Node.prototype.receive = () => { throw new Error("EDITED"); };',
-    }),
-  );
-  assert.equal(valid, false);
-  assertMentions(text, "EDITED");
-});
+Deno.test(
+  "library copy: an exception in the copy is the node's failure",
+  needs("slow"),
+  async () => {
+    const { valid, text } = await runEcho(
+      'import type { Node } from "glomers";',
+      copyWith({
+        "node/node.ts":
+          'Node.prototype.receive = () => { throw new Error("EDITED"); };',
+      }),
+    );
+    assert.equal(valid, false);
+    assertMentions(text, "EDITED");
+  },
+);
 
 Deno.test(
   "library copy: stages and searches use an edited copy, and name it once",

@@ -27,25 +27,29 @@ const projectWith = (inner: string) =>
 const poolFor = (program: string): SeedPool =>
   new SeedPool({ programs: [program], size: 1, timeout: 60 });
 
-Deno.test("packages: they see each run's arguments and variables, and their files", async () => {
-  using folder = projectWith(`
+Deno.test(
+  "packages: they see each run's arguments and variables, and their files",
+  needs("slow"),
+  async () => {
+    using folder = projectWith(`
     const data = require("fs").readFileSync(__dirname + "/data", "utf8");
     const seen = [data, ...process.argv.slice(2), ...Object.entries(process.env)];
     exports.answer = () => ({ echo: seen.join("|") + "|" });`);
-  const program = `${folder.path}/node.js`;
-  await using pool = poolFor(program);
-  for (const value of ["1", "2"]) {
-    const run = {
-      ...runWith(`${ECHO} --env A=${value}`, program, "a"),
-      args: ["--client-timeout=5000"],
-    };
-    const { explanation } = await pool.run({ run });
-    assertMentions(
-      explanation.join(),
-      `"own file|--client-timeout=5000|A,${value}|"`,
-    );
-  }
-});
+    const program = `${folder.path}/node.js`;
+    await using pool = poolFor(program);
+    for (const value of ["1", "2"]) {
+      const run = {
+        ...runWith(`${ECHO} --env A=${value}`, program, "a"),
+        args: ["--client-timeout=5000"],
+      };
+      const { explanation } = await pool.run({ run });
+      assertMentions(
+        explanation.join(),
+        `"own file|--client-timeout=5000|A,${value}|"`,
+      );
+    }
+  },
+);
 
 Deno.test(
   "packages: they can require JSON, and compile WebAssembly in a handler",

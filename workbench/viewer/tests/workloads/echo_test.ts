@@ -3,6 +3,7 @@ import { echo } from "@glomers/solutions";
 import { type Node } from "@glomers/maelstrom";
 import { echoesOf, wrongFirst } from "../../workloads/echo.ts";
 import { simulated } from "@glomers/test-support/runs";
+import { needs } from "@glomers/test-support";
 
 const load = "-w echo --node-count 2 --rate 20 --time-limit 6 --seed 1";
 
@@ -15,16 +16,20 @@ Deno.test("echoes: a correct node's replies match and have latencies", async () 
   );
 });
 
-Deno.test("echoes: a missing reply is excused if its node was paused", async () => {
-  const { run, result } = await simulated(
-    echo,
-    `${load} --time-limit 60 --nemesis pause --nemesis-interval 10`,
-  );
-  assert.equal(result.valid, true);
-  const verdicts = new Set(echoesOf(run).map(({ verdict }) => verdict));
-  assert(!verdicts.has("wrong") && !verdicts.has("silent"));
-  assert(verdicts.has("excused"));
-});
+Deno.test(
+  "echoes: a missing reply is excused if its node was paused",
+  needs("slow"),
+  async () => {
+    const { run, result } = await simulated(
+      echo,
+      `${load} --time-limit 60 --nemesis pause --nemesis-interval 10`,
+    );
+    assert.equal(result.valid, true);
+    const verdicts = new Set(echoesOf(run).map(({ verdict }) => verdict));
+    assert(!verdicts.has("wrong") && !verdicts.has("silent"));
+    assert(verdicts.has("excused"));
+  },
+);
 
 /** Truncates every other reply. */
 function shortening(node: Node): void {

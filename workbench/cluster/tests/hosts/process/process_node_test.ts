@@ -88,10 +88,14 @@ Deno.test("process: invalid UTF-8 becomes the replacement character", () =>
     assert.equal(await events.type(), "\uFFFD");
   }));
 
-Deno.test("process: a line of 10 MB arrives", () =>
-  withNode("huge", async (_, events) => {
-    assert.equal((await events.type()).length, 10_000_000);
-  }));
+Deno.test(
+  "process: a line of 10 MB arrives",
+  needs("slow"),
+  () =>
+    withNode("huge", async (_, events) => {
+      assert.equal((await events.type()).length, 10_000_000);
+    }),
+);
 
 Deno.test("process: the last line needs no newline, and the exit is reported", (t) =>
   withNode("unended", async (_, events) => {

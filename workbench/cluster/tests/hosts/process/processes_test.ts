@@ -56,7 +56,7 @@ Deno.test("processes: the run of a test stays out of the user's store", async ()
   assert.ok(!storePath.startsWith(`${Deno.cwd()}/store/`), storePath);
 });
 
-Deno.test("processes: clients take turns", needs("node"), async () => {
+Deno.test("processes: clients take turns", needs("slow", "node"), async () => {
   const { storePath } = await run([
     `--bin=${here("../../../../../dev/test_support/nodes/echo.mjs")}`,
     "--concurrency=200",
@@ -140,50 +140,54 @@ Deno.test(
   },
 );
 
-Deno.test("processes: Ctrl-C ends a run with status 130 and an unknown verdict", async () => {
-  const cwd = Deno.makeTempDirSync();
-  const workbench = new Deno.Command(Deno.execPath(), {
-    args: [
-      "run",
-      ...LOCK_FLAGS,
-      "--allow-all",
-      here("../../../../../glomers.ts"),
-      "test",
-      "-w",
-      "kafka",
-      "--bin",
-      here("../../../../../kafka.ts"),
-      "--node-count",
-      "1",
-      "--rate",
-      "50",
-      "--log-net-send",
-    ],
-    cwd,
-    stdout: "piped",
-    stderr: "piped",
-  }).spawn();
-  const output = new Response(workbench.stdout).text();
-  let log = "";
-  for await (
-    const text of workbench.stderr.pipeThrough(new TextDecoderStream())
-  ) {
-    // Interrupt after a send, so that a message is left that was never polled.
-    if (!log.includes("send_ok") && (log += text).includes("send_ok")) {
-      workbench.kill("SIGINT");
+Deno.test(
+  "processes: Ctrl-C ends a run with status 130 and an unknown verdict",
+  needs("slow"),
+  async () => {
+    const cwd = Deno.makeTempDirSync();
+    const workbench = new Deno.Command(Deno.execPath(), {
+      args: [
+        "run",
+        ...LOCK_FLAGS,
+        "--allow-all",
+        here("../../../../../glomers.ts"),
+        "test",
+        "-w",
+        "kafka",
+        "--bin",
+        here("../../../../../kafka.ts"),
+        "--node-count",
+        "1",
+        "--rate",
+        "50",
+        "--log-net-send",
+      ],
+      cwd,
+      stdout: "piped",
+      stderr: "piped",
+    }).spawn();
+    const output = new Response(workbench.stdout).text();
+    let log = "";
+    for await (
+      const text of workbench.stderr.pipeThrough(new TextDecoderStream())
+    ) {
+      // Interrupt after a send, so that a message is left that was never polled.
+      if (!log.includes("send_ok") && (log += text).includes("send_ok")) {
+        workbench.kill("SIGINT");
+      }
     }
-  }
-  assert.equal((await workbench.status).code, 130);
-  const text = await output;
-  assertMentions(text.replace(/\s+/g, " "), new Interrupted().message);
-  const { valid, findings }: TestResult = JSON.parse(
-    Deno.readTextFileSync(`${cwd}/store/latest/results.json`),
-  );
-  assert.equal(valid, "unknown");
-  assert.deepEqual(findings.map(({ type }) => type), ["error"]);
-  assert.doesNotMatch(text, /unseen/);
-  Deno.removeSync(cwd, { recursive: true });
-});
+    assert.equal((await workbench.status).code, 130);
+    const text = await output;
+    assertMentions(text.replace(/\s+/g, " "), new Interrupted().message);
+    const { valid, findings }: TestResult = JSON.parse(
+      Deno.readTextFileSync(`${cwd}/store/latest/results.json`),
+    );
+    assert.equal(valid, "unknown");
+    assert.deepEqual(findings.map(({ type }) => type), ["error"]);
+    assert.doesNotMatch(text, /unseen/);
+    Deno.removeSync(cwd, { recursive: true });
+  },
+);
 
 /**
  * Waits until our nodes have two children that run a command, and returns their

@@ -76,7 +76,7 @@ async function killAndWait(
 
 Deno.test(
   "watchdog: a node that ignores signals does not outlive a killed workbench",
-  needs("linux"),
+  needs("slow", "linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
@@ -97,7 +97,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a node's children do not outlive a killed workbench",
-  needs("linux"),
+  needs("slow", "linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "parent.sh");

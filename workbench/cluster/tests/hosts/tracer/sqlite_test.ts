@@ -42,8 +42,12 @@ for (
   });
 }
 
-Deno.test("SQLite loses data without syncs", needs(...NODE.tools), async () => {
-  const { valid, notes } = await run(0, "-- synchronous=OFF");
-  assert.equal(valid, false);
-  assertMentions(notes.join("\n"), "data/n0/set.db");
-});
+Deno.test(
+  "SQLite loses data without syncs",
+  needs("slow", ...NODE.tools),
+  async () => {
+    const { valid, notes } = await run(0, "-- synchronous=OFF");
+    assert.equal(valid, false);
+    assertMentions(notes.join("\n"), "data/n0/set.db");
+  },
+);

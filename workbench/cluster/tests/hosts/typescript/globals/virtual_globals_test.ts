@@ -33,7 +33,7 @@ async function assertChecksPass(
   assert.equal(valid, true, explanation.join("\n"));
 }
 
-Deno.test("virtual globals", async (t) => {
+Deno.test("virtual globals", needs("slow"), async (t) => {
   await using runner = new ProgramRunner();
 
   await t.step(

@@ -83,7 +83,7 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.pid", "Deno.pid"],
 ];
 
-Deno.test("machine guard", async (t) => {
+Deno.test("machine guard", needs("slow"), async (t) => {
   await using runner = new ProgramRunner();
 
   await t.step(
@@ -279,24 +279,28 @@ Deno.test("machine guard", async (t) => {
   );
 });
 
-Deno.test("machine guard: time zone and language are the same on every machine", async () => {
-  const before = { TZ: Deno.env.get("TZ"), LC_ALL: Deno.env.get("LC_ALL") };
-  Deno.env.set("TZ", "Asia/Tokyo");
-  Deno.env.set("LC_ALL", "de_DE.UTF-8");
-  try {
-    const { valid, explanation } = await runProgram(places["a handler"](`
+Deno.test(
+  "machine guard: time zone and language are the same on every machine",
+  needs("slow"),
+  async () => {
+    const before = { TZ: Deno.env.get("TZ"), LC_ALL: Deno.env.get("LC_ALL") };
+    Deno.env.set("TZ", "Asia/Tokyo");
+    Deno.env.set("LC_ALL", "de_DE.UTF-8");
+    try {
+      const { valid, explanation } = await runProgram(places["a handler"](`
       const text = new Date(0).toString() + (1e6).toLocaleString();
       if (!/^Thu Jan 01 1970 00:00:00 .*1,000,000$/.test(text)) {
         throw new Error(text);
       }`));
-    assert.equal(valid, true, explanation.join());
-  } finally {
-    for (const [name, value] of Object.entries(before)) {
-      if (value === undefined) Deno.env.delete(name);
-      else Deno.env.set(name, value);
+      assert.equal(valid, true, explanation.join());
+    } finally {
+      for (const [name, value] of Object.entries(before)) {
+        if (value === undefined) Deno.env.delete(name);
+        else Deno.env.set(name, value);
+      }
     }
-  }
-});
+  },
+);
 
 Deno.test(
   "machine guard: a search prints the error once and exits with 2",

@@ -365,18 +365,22 @@ Deno.test("loader: a namespace of types is compiled", () =>
       export default () => id;`,
   }));
 
-Deno.test("loader: restoring the columns changes no token of the project's programs", () => {
-  const tokensOf = (code: string) =>
-    [...tokenizer(code, { ecmaVersion: "latest", sourceType: "module" })]
-      .map(({ start, end }) => code.slice(start, end));
-  for (const [file, text] of Object.entries(currentPrograms())) {
-    const { code } = transform(text, {
-      transforms: ["typescript"],
-      disableESTransforms: true,
-    });
-    assert.deepEqual(tokensOf(stripTypes(text, file)), tokensOf(code), file);
-  }
-});
+Deno.test(
+  "loader: restoring the columns changes no token of the project's programs",
+  needs("slow"),
+  () => {
+    const tokensOf = (code: string) =>
+      [...tokenizer(code, { ecmaVersion: "latest", sourceType: "module" })]
+        .map(({ start, end }) => code.slice(start, end));
+    for (const [file, text] of Object.entries(currentPrograms())) {
+      const { code } = transform(text, {
+        transforms: ["typescript"],
+        disableESTransforms: true,
+      });
+      assert.deepEqual(tokensOf(stripTypes(text, file)), tokensOf(code), file);
+    }
+  },
+);
 
 Deno.test("loader: a debugger's console sees the real globals", () =>
   withFiles({

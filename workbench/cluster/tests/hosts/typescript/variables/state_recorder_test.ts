@@ -17,6 +17,7 @@ import {
   Snapshots,
 } from "../../../../hosts/typescript/variables/snapshots.ts";
 import { changesBetween } from "../../../../hosts/typescript/variables/state_changes.ts";
+import { needs } from "@glomers/test-support";
 
 const ECHO = "-w echo --node-count 1 --time-limit 1 --rate 5";
 const SERVE = `node.serve("echo", {
@@ -156,48 +157,59 @@ Deno.test("a step has the line of its timer or its request", async () => {
   );
 });
 
-Deno.test("a late append removes entries from a faulty Raft's log", async () => {
-  const path = fileURLToPath(
-    new URL("../../../../../../dev/bench/nodes/small_raft.ts", import.meta.url),
-  );
-  const { steps, types } = await record(
-    path,
-    "-w lin-kv --node-count 3 --concurrency 2n --time-limit 6 --rate 50 " +
-      "--latency 30 --latency-dist exponential --delivery independent --disk " +
-      "--p-duplicate 0.3 -- --bug truncate",
-  );
-  const removal = steps.find(({ changes }) =>
-    changes.some(({ path, after }) =>
-      path[0] === "log" && path.length === 2 && after === undefined
-    )
-  );
-  assert.equal(types.get(removal?.message), "append");
-  const lines = (await Deno.readTextFile(path)).split("\n");
-  const line = lines.findIndex((text) => text.includes('on("append",')) + 1;
-  assert.deepEqual(removal?.location, { file: path, line });
-});
+Deno.test(
+  "a late append removes entries from a faulty Raft's log",
+  needs("slow"),
+  async () => {
+    const path = fileURLToPath(
+      new URL(
+        "../../../../../../dev/bench/nodes/small_raft.ts",
+        import.meta.url,
+      ),
+    );
+    const { steps, types } = await record(
+      path,
+      "-w lin-kv --node-count 3 --concurrency 2n --time-limit 6 --rate 50 " +
+        "--latency 30 --latency-dist exponential --delivery independent --disk " +
+        "--p-duplicate 0.3 -- --bug truncate",
+    );
+    const removal = steps.find(({ changes }) =>
+      changes.some(({ path, after }) =>
+        path[0] === "log" && path.length === 2 && after === undefined
+      )
+    );
+    assert.equal(types.get(removal?.message), "append");
+    const lines = (await Deno.readTextFile(path)).split("\n");
+    const line = lines.findIndex((text) => text.includes('on("append",')) + 1;
+    assert.deepEqual(removal?.location, { file: path, line });
+  },
+);
 
-Deno.test("applying the changes reproduces every snapshot", () => {
-  const small = fc.array(fc.oneof(fc.nat(4), fc.array(fc.nat(1))));
-  const value = fc.oneof(
-    small,
-    small.map((list) => new Set(list)),
-    fc.dictionary(fc.constantFrom("a", "__proto__", "constructor"), small),
-    fc.anything({ withMap: true, withSet: true, withBigInt: true }),
-  );
-  fc.assert(fc.property(fc.array(value), (values) => {
-    const snapshots = new Snapshots();
-    const steps: StateStep[] = [];
-    let state: SnapshotFields = {};
-    for (const value of values) {
-      const next = snapshots.ofVariables(new Map([["x", value]]), state);
-      const changes = JSON.parse(JSON.stringify(changesBetween(state, next)));
-      steps.push({ time: 0, node: "n0", event: "timer", changes });
-      assert.deepEqual(stateAt(steps, "n0", steps.length), state = next);
-      assert.ok(formatChanges(changes, 30).length <= 30);
-    }
-  }));
-});
+Deno.test(
+  "applying the changes reproduces every snapshot",
+  needs("slow"),
+  () => {
+    const small = fc.array(fc.oneof(fc.nat(4), fc.array(fc.nat(1))));
+    const value = fc.oneof(
+      small,
+      small.map((list) => new Set(list)),
+      fc.dictionary(fc.constantFrom("a", "__proto__", "constructor"), small),
+      fc.anything({ withMap: true, withSet: true, withBigInt: true }),
+    );
+    fc.assert(fc.property(fc.array(value), (values) => {
+      const snapshots = new Snapshots();
+      const steps: StateStep[] = [];
+      let state: SnapshotFields = {};
+      for (const value of values) {
+        const next = snapshots.ofVariables(new Map([["x", value]]), state);
+        const changes = JSON.parse(JSON.stringify(changesBetween(state, next)));
+        steps.push({ time: 0, node: "n0", event: "timer", changes });
+        assert.deepEqual(stateAt(steps, "n0", steps.length), state = next);
+        assert.ok(formatChanges(changes, 30).length <= 30);
+      }
+    }));
+  },
+);
 
 Deno.test("a set's changes are its added and removed elements", () => {
   const [before, after] = [[1, 2, 3], [1, 3, 4]].map((list) =>
