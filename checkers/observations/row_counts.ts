@@ -25,7 +25,7 @@ import {
 import { identityOf, isNothing, looseText } from "../normalize/values.ts";
 import { countIn, type Report } from "./reports.ts";
 
-export const CREATES = /^(insert|upsert|replace|merge)$/i;
+const CREATES = /^(insert|upsert|replace|merge)$/i;
 export const DELETES = /^(d|del|delete|remove)$/i;
 const UPDATES = /^update$/i;
 /** The names of counts that cannot mean the rows that a statement returned. */

@@ -36,7 +36,7 @@ export interface Hint {
   readonly isWeak?: boolean;
 }
 
-export interface LogContext {
+interface LogContext {
   /** The value of `--initial`. */
   readonly initial: unknown;
   /** Whether several INSERTs of one row succeeded, without a DELETE. */

@@ -3,9 +3,5 @@
  *
  * @module
  */
-export {
-  type Connection,
-  type Database,
-  type Reply,
-} from "../applications/applications.ts";
+export { type Connection } from "../applications/applications.ts";
 export { checkApplication, type Outcome } from "../applications/property.ts";

@@ -73,7 +73,8 @@ class NearbyDraw {
     const steps = random.chance(2 / 3) ? this.#moved(saved, drift) : saved;
     if (random.chance(1 / 5)) return { run: withSteps(run, steps, "ordinal") };
     const mayDelay = !space.fixed.includes("latencyMs") &&
-      (run.recoversWithinSeconds ?? run.availability) === undefined;
+      run.availability === undefined &&
+      (run.recoversWithinSeconds === undefined || run.endsAtRecovery);
     const early = steps.map((step) =>
       "message" in step ? { ...step, at: Math.max(0, step.at - drift) } : step
     );
