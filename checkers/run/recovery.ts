@@ -280,7 +280,7 @@ const isFault = ({ process }: Op) => process === NEMESIS;
 
 const describeStart = (since: Op): string =>
   since.afterFaults === true
-    ? `after the faults had ended, from ${seconds(since)}`
+    ? `from the first request after the faults, at ${seconds(since)}`
     : isFault(since)
     ? `after the last fault had ended at ${seconds(since)}`
     : `after the first request at ${seconds(since)}`;

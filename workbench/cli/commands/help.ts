@@ -23,7 +23,7 @@ import { findProjectRoot } from "../project/find_project.ts";
 const COLUMNS = 80;
 
 const BARE_TEST =
-  "test without arguments checks the formatting, lint, types and quick tests.";
+  "Without arguments, test runs this whole project's linter and quick tests.";
 
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {

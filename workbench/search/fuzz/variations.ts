@@ -71,13 +71,17 @@ export function formatVariation(variation: Variation): string {
   }
 }
 
+/** A threshold that even a short run reaches. */
+const REACHABLE = 10;
+
 /**
  * Returns a range to try for a numeric option. It is mostly below the default,
  * because short runs do not reach a high threshold, such as that of a snapshot.
  */
 function variationOf(name: string, range: OptionRange): Variation {
   const { default: usual, min = 0, max = Infinity } = range;
-  const lower = Number.isInteger(usual) ? Math.ceil(usual / 100) : usual / 100;
+  const share = Number.isInteger(usual) ? Math.ceil(usual / 100) : usual / 100;
+  const lower = Math.min(share, REACHABLE);
   const upper = usual === 0 ? 100 : 2 * usual;
   const [from, to] = [lower, upper]
     .map((end) => Math.min(max, Math.max(Math.min(min, usual), end)))

@@ -103,7 +103,7 @@ Deno.test("vary: any text is rejected or survives formatting and parsing", () =>
 
 Deno.test("--vary: the note proposes a permitted range for each option that kept its default", () => {
   const options = {
-    "snapshot-every": { default: 1000, min: 1 },
+    "snapshot-every": { default: 100_000, min: 1 },
     "timeout": { default: 500, min: 50, max: 600 },
     "varied": { default: 1 },
     "given": { default: 1 },
@@ -112,7 +112,7 @@ Deno.test("--vary: the note proposes a permitted range for each option that kept
     "--given=3",
   ]);
   assert.deepEqual(note.match(/(?<=--vary )[\w-]+=\d+\.\.\d+/g), [
-    "snapshot-every=10..2000",
+    "snapshot-every=10..200000",
     "timeout=50..600",
   ]);
   assert.deepEqual(describeUnvaried({}, [], []), []);
