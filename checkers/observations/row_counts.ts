@@ -201,13 +201,12 @@ function rowsFound(
     all.filter((row) => accessesData(row) && row.outcome !== "fail"),
     keyOf,
   );
-  const outcomes = new Map<readonly Statement[], Access["outcome"]>();
   const accessOf = (row: Statement): Access => ({
     row,
     transaction: row.transaction,
     start: transactionStart(row),
     end: transactionEnd(row),
-    outcome: outcomes.getOrInsertComputed(row.transaction, plainOutcomeOf),
+    outcome: plainOutcomeOf(row.transaction),
   });
   const finderOf = (key: unknown): (write: Access) => boolean => {
     const accesses = byKey.get(key)!.map(accessOf);

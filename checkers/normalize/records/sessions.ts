@@ -65,17 +65,26 @@ export function isAbort(
     );
 }
 
+/** Whether each statement of a transaction succeeded and was not undone. */
+const intact = new WeakMap<readonly Statement[], boolean>();
+
+/** The length from which that is worth remembering, because each statement asks. */
+const LONG_TRANSACTION = 20;
+
+const isIntact = (rows: readonly Statement[]): boolean =>
+  rows.every(({ outcome, kind }) => outcome === "ok" && kind !== "undo");
+
 /** Returns `info` unless all of the statements plainly took effect, or none did. */
 export function plainOutcomeOf(
   rows: readonly Statement[],
 ): "ok" | "fail" | "info" {
   const last = rows[rows.length - 1];
   if (last.kind === "rollback" || isAbort(last)) return "fail";
-  const isComplete = last.kind === "commit" || rows[0].kind !== "begin";
-  const isIntact = rows.every(({ outcome, kind }) =>
-    outcome === "ok" && kind !== "undo"
-  );
-  return isComplete && isIntact ? "ok" : "info";
+  if (last.kind !== "commit" && rows[0].kind === "begin") return "info";
+  const isPlain = rows.length < LONG_TRANSACTION
+    ? isIntact(rows)
+    : intact.getOrInsertComputed(rows, isIntact);
+  return isPlain ? "ok" : "info";
 }
 
 /** Returns the time at which a statement's transaction began. */

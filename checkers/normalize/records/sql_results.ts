@@ -79,7 +79,9 @@ export function readResults(all: readonly Statement[], context: Context): void {
   const written = new WrittenValues(writes);
   refuseParameters(writes, reads);
   if (context.mapping.meaningOf(ANY_WORD, "result") === "stored") {
-    results.push(...writes.flatMap((write) => returnedBy(write) ?? []));
+    for (const result of writes.map(returnedBy)) {
+      if (result !== undefined) results.push(result);
+    }
   }
   const layoutOf = written.areCollections
     ? layoutByValues(results, written)

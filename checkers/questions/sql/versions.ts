@@ -75,14 +75,18 @@ export function withoutReads(
       keeps.includes(false)
         ? { ...event, value: stepsOf(event).filter((_, i) => keeps[i]) }
         : event;
+    const keptBefore = [0];
+    for (const [i, keep] of keeps.entries()) {
+      keptBefore.push(keptBefore[i] + Number(keep));
+    }
     const observations = observationsOf(invoke).map((observation) => {
-      const { key, seen, step } = observation;
+      const { key, seen, step = 0 } = observation;
       const isDoubtful = typeof seen === "object" &&
         !isKept(["r", key, seen.value]);
       return {
         ...observation,
         seen: isDoubtful ? "present" : seen,
-        step: keeps.slice(0, step).filter(Boolean).length,
+        step: keptBefore[step],
       };
     });
     const accesses = (invoke as TimedInvocation)[TIMED_ACCESSES]?.filter((
