@@ -43,7 +43,7 @@ import { Random } from "@glomers/cluster";
 import { codeOf, filesBelow } from "@glomers/test-support/system";
 import { check, readHistory } from "@glomers/checkers";
 import { challenges } from "@glomers/cluster/workloads";
-import { replay, runTest } from "@glomers/store/run";
+import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
 import { syntax as compare } from "../tools/compare/syntax.ts";
@@ -301,39 +301,6 @@ for (const block of transcripts) {
   });
 }
 
-/** Runs one seed and returns its formatted findings. */
-async function findingsOf(flags: readonly string[]): Promise<string> {
-  const options = parseSimulateOptions(flags);
-  const { default: program }: { default: Program } = await import(
-    new URL(`${options.program}`, root).href
-  );
-  const folder = await Deno.makeTempDir();
-  const { findings } = await replay(
-    options,
-    program,
-    folder,
-    () => {},
-  );
-  await Deno.remove(folder, { recursive: true });
-  return formatFindings(findings).join("\n\n");
-}
-
-for (const page of ["docs/findings.md"]) {
-  Deno.test(`docs: the command in ${page} prints the output below it`, async () => {
-    const [command, ...others] = commandsOn(page);
-    assert.deepEqual(others, []);
-    const [block] = blocks(page, "console");
-    assertShown(block, await findingsOf(command.slice(2)));
-  });
-}
-
-Deno.test("docs: the example of write skew prints the output below it", async () => {
-  const page = "docs/beyond.md";
-  const command = commandsOn(page).find((words) => words.includes("--seed"));
-  assert.ok(command);
-  assertShown(blocks(page, "console")[0], await findingsOf(command.slice(2)));
-});
-
 Deno.test(
   "docs: the lin_kv command is valid, and fails with --wipe-on-kill",
   needs("slow"),
@@ -564,8 +531,6 @@ Deno.test(
         const own = "program" in options ? `${options.program}` : options.bin;
         const isOurs = own === "-" || own.endsWith(`/${script}`);
         if (script === undefined || !isOurs) continue;
-        // The example of write skew is meant to fail.
-        if ("seed" in options && options.seed === "doctors/1") continue;
         count++;
         const { default: program }: { default: Program } = await import(
           `${root}${script}`

@@ -16,15 +16,14 @@ import { needs } from "@glomers/test-support";
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
   Deno.readTextFileSync(new URL(path, root));
-const page = read("docs/histories.md");
 
 Deno.test("docs: every format is listed with its example", () => {
-  const examples = read("checkers/formats/README.md");
+  const page = read("checkers/formats/README.md");
   for (const { name, about, example } of formats) {
     assert.ok(page.includes(`| \`${name}\``), name);
     assert.ok(page.includes(about), name);
     if (typeof example === "string") {
-      assert.ok(examples.includes(`\n${example}\`\`\``), name);
+      assert.ok(page.includes(`\n${example}\`\`\``), name);
     }
   }
 });

@@ -145,9 +145,7 @@ function flagsBeyond(flags: Flags, listed: Flags): string {
   );
   return [
     formatFlagList(filterFlags(flags, (name, flag) => !isListed(name, flag))),
-    `Also accepted, and described elsewhere on this page: ${
-      groups.join("; ")
-    }.`,
+    `Also accepted: ${groups.join("; ")}.`,
   ].join("\n\n");
 }
 
