@@ -21,7 +21,12 @@ const HISTORY = "doctors.jsonl --no-report --consistency-models";
  */
 const TABLE: readonly (readonly [string, number, RegExp])[] = [
   ["glomers --version", 0, /^\d+\.\d+\.\d+\n$/],
-  ["glomers help", 0, /^Usage: glomers COMMAND[^]*/],
+  // Only a clone can test and compile the solutions, so the first rows differ.
+  [
+    "glomers help",
+    0,
+    /(?<=^Usage: glomers COMMAND[^]*)Challenges:[^]*clean .*/,
+  ],
   ["glomers help fuzz", 0, /Usage: glomers fuzz [^]*/],
   ["glomers serve --help", 0, /Usage: glomers serve [^]*/],
   ["glomers completions bash", 0, /[^]*--node-count[^]*/],

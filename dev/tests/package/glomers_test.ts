@@ -155,7 +155,7 @@ testPackage(
       const { code, out } = await there.run("npx glomers");
       assert.equal(code, 0);
       assert.match(out, /^Usage: npx --no-install glomers COMMAND$/m);
-      assert.doesNotMatch(out, /run\.sh|deno task/);
+      assert.doesNotMatch(out, /run\.sh|deno (task|test)|compile/);
       assert.equal(
         await there.succeed("npx --no-install glomers --version"),
         `${manifest.version}\n`,
