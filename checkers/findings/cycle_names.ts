@@ -38,8 +38,10 @@ export function nameOrderedCycle(
   const precedes = ({ complete }: Pair, { invoke }: Pair): boolean =>
     complete?.type === "ok" && complete.index < invoke.index &&
     (isTimed || complete.process === invoke.process);
-  const edge = edges.find(({ type, from, to }) =>
-    type in BACKWARD_NAMES && precedes(to, from)
+  // An anti-dependency without a key names no read that missed a write.
+  const edge = edges.find(({ type, from, to, key }) =>
+    type in BACKWARD_NAMES && (type !== "rw" || key !== undefined) &&
+    precedes(to, from)
   );
   if (edge === undefined) return undefined;
   return edge.type !== "wr" && isLostAppend(history, edge, precedes)

@@ -109,7 +109,10 @@ function readWholeRecord(
   const isQuery = operation.schema.kind === "query";
   if (!isQuery) {
     operation.argument = firstGiven(input, value);
-    if (output !== undefined) setOutput(operation, output);
+    // An opaque operation may be a read, so a null output cannot hide its value.
+    const isUnset = output === null && operation.schema.kind === "opaque" &&
+      !isZeroValue(value);
+    if (output !== undefined && !isUnset) setOutput(operation, output);
     else operation.result = firstGiven(value, input);
     return;
   }

@@ -103,8 +103,14 @@ for (const model of Object.keys(WORKLOADS)) {
           // An unknown field excuses no violation, and a lock's value is its key.
           const mayMislead = entry === "status=zork" ||
             entry === "value=zork" && model === "mutex";
-          if (mayMislead && !plan.hasViolation && !unaided.valid) {
+          // No single reading fits a field that holds both the key and the holder.
+          const hidesKey = entry === "value=zork" && plan.hasKeys &&
+            /-mutex|semaphore/.test(model);
+          const isFalseAlarm = !plan.hasViolation && !unaided.valid;
+          if (mayMislead && isFalseAlarm) {
             assert.match(unaided.hint ?? "", /=zork/, unaided.report);
+          } else if (hidesKey && isFalseAlarm) {
+            assert.match(unaided.unused ?? "", /"zork"/, unaided.report);
           } else {
             assert.notEqual(unaided.valid, plan.hasViolation, unaided.report);
           }

@@ -80,3 +80,17 @@ for (const model of MODELS) {
       ),
   );
 }
+
+Deno.test("monotonic: an unset input and output do not hide the value", () => {
+  const records = [{ x: 1 }, { x: 0 }].map((value, i): Fields => ({
+    process: 0,
+    f: "read",
+    input: "",
+    output: null,
+    value,
+    status: "ok",
+    start: 2 * i,
+    end: 2 * i + 1,
+  }));
+  assert.equal(check(records as Op[], "monotonic").valid, false);
+});

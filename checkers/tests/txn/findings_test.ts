@@ -71,6 +71,15 @@ Deno.test("txn findings: a stale read is reported before a longer cycle", async 
   await wording.assert(t, describeFindings(result, history));
 });
 
+Deno.test("txn findings: a read that has all earlier appends is not called stale", () => {
+  const history = transactionHistory(
+    "0: append y 3\n0: append y 4, r y [4 3]",
+  );
+  const result = checkListAppend(history, { consistencyModels: ["causal"] });
+  assert.equal(result.valid, false);
+  assertVerified(result, history);
+});
+
 const RANDOM_HISTORIES = sized({ quick: 15, full: 150 });
 
 for (

@@ -112,6 +112,8 @@ export interface Verdict {
   readonly valid: Validity | "refused";
   /** The note about a reading that would explain a violation. */
   readonly hint?: string;
+  /** The note that lists the fields without a role. */
+  readonly unused?: string;
   /** The entries for `map` that a refusal suggests. */
   readonly suggestions: readonly string[];
   /**
@@ -130,8 +132,9 @@ export async function verdictOn(
     const history = await readHistory(chunksOf(content), options);
     const { valid, explanation, notes } = check(history, model);
     const hint = notes?.find((note) => note.includes("the first finding"));
+    const unused = notes?.find((note) => note.includes("were not used"));
     const report = `${valid}: ${explanation?.[0] ?? ""}\n${content}`;
-    return { valid, hint, suggestions: [], report };
+    return { valid, hint, unused, suggestions: [], report };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     return {
