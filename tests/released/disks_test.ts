@@ -133,6 +133,7 @@ const disks = [
   { commit: "126f4e3e", lastWrite: 2 },
   { commit: "a860d343", lastWrite: 0 },
   { commit: "fb65787c", lastWrite: 0 },
+  { commit: "b8b60d52", lastWrite: 1 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

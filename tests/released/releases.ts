@@ -22,6 +22,7 @@ export const RELEASES: readonly string[] = [
   "126f4e3e",
   "a860d343",
   "fb65787c",
+  "b8b60d52",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

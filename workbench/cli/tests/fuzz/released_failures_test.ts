@@ -7,7 +7,14 @@ import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
-const releases = ["f77e98e1", "abb4aac6", "126f4e3e", "a860d343", "fb65787c"];
+const releases = [
+  "f77e98e1",
+  "abb4aac6",
+  "126f4e3e",
+  "a860d343",
+  "fb65787c",
+  "b8b60d52",
+];
 const searches = [
   {
     workload: "broadcast",

@@ -34,6 +34,8 @@ const runs = [
   { of: "a860d343", name: "broadcast", operations: 18, messages: 101 },
   { of: "fb65787c", name: "lin-kv", operations: 50, messages: 306 },
   { of: "fb65787c", name: "broadcast", operations: 20, messages: 87 },
+  { of: "b8b60d52", name: "lin-kv", operations: 41, messages: 274 },
+  { of: "b8b60d52", name: "broadcast", operations: 17, messages: 83 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
