@@ -77,8 +77,8 @@ export async function checkApplication(
     let valid: Answer["valid"] = "unknown";
     let isPasted = false;
     for (let round = 0; command && round < MAX_ROUNDS; round++) {
-      const answer = await answerTo(text, level, command);
-      const report =
+      const answer: Answer = await answerTo(text, level, command);
+      const report: string =
         `${seed} at ${level}, ${JSON.stringify({ plan, command })}\n` +
         `${answer.valid}: ${answer.text}\n${text}`;
       assert.notEqual(answer.valid, forbidden, report);
