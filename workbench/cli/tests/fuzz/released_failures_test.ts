@@ -2,19 +2,14 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { RELEASES } from "@glomers/solutions/releases";
 import { folderWith } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
-const releases = [
-  "f77e98e1",
-  "abb4aac6",
-  "126f4e3e",
-  "a860d343",
-  "fb65787c",
-  "b8b60d52",
-];
+/** Saved failures exist since 1.1.0. */
+const releases = RELEASES.slice(RELEASES.indexOf("f77e98e1"));
 const searches = [
   {
     workload: "broadcast",
