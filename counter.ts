@@ -45,14 +45,14 @@ const positive: Shape<number> = {
   expected: "a positive integer",
   test: (value): value is number => integer.test(value) && value > 0,
 };
-const sum = tuple<Sum>(positive, bigInteger, string);
+const sumShape = tuple<Sum>(positive, bigInteger, string);
 const NO_SUM: Sum = [0, 0, ""];
 
 /**
  * A message that carries the newest durable sum that the sender has seen for
  * each node.
  */
-const gossip = message("gossip", { sums: record(sum) });
+const gossip = message("gossip", { sums: record(sumShape) });
 
 /** The time between heartbeats (gossip sent even without updates), in ms. */
 const HEARTBEAT = 2000;
@@ -85,7 +85,7 @@ export default function counter(node: Node): void {
 
   node.serve("g-counter", {
     async add({ delta }) {
-      await add(delta);
+      await storeDelta(delta);
       return { type: "add_ok" };
     },
     read: () => ({
@@ -103,8 +103,8 @@ export default function counter(node: Node): void {
    */
   const sync = () => node.seqKv.write(`sync/${node.id}`, node.random(), retry);
 
-  const fetch = async (owner: string) =>
-    learn(owner, await node.seqKv.readOr(owner, NO_SUM, sum, retry));
+  const loadSum = async (owner: string) =>
+    learn(owner, await node.seqKv.readOr(owner, NO_SUM, sumShape, retry));
 
   /**
    * Adds the deltas to this node's sum in seq-kv with a compare-and-set.
@@ -130,7 +130,7 @@ export default function counter(node: Node): void {
       }
       // This read sees the conflicting value, because seq-kv never shows a node
       // an older state than the node has already observed.
-      await fetch(id);
+      await loadSum(id);
       const [version, , by] = sums.get(id) ?? NO_SUM;
       if (version >= to[0] && by === me) return;
     }
@@ -140,7 +140,7 @@ export default function counter(node: Node): void {
    * Stores an add durably. Adds that arrive while a write is in flight are
    * batched into the next write.
    */
-  const add = groupCommit(node, commitInterval, commit);
+  const storeDelta = groupCommit(node, commitInterval, commit);
 
   // ------------------------------------------------------------------- gossip
 
@@ -170,7 +170,7 @@ export default function counter(node: Node): void {
 
   node.onInit(() => {
     // After a restart, load the stored sums before serving requests.
-    node.holdRequests(sync().then(() => Promise.all(node.ids.map(fetch))));
+    node.holdRequests(sync().then(() => Promise.all(node.ids.map(loadSum))));
     if (node.peers.length === 0) return;
     node.every(gossipInterval, () => {
       if (outdatedPeers.size > 0) sendGossip(node.pick([...outdatedPeers]));
@@ -182,7 +182,7 @@ export default function counter(node: Node): void {
       const silence = node.now() - (lastHeardAt.get(peer) ?? 0);
       if (silence < 2 * HEARTBEAT * node.ids.length) return;
       await sync();
-      await fetch(peer);
+      await loadSum(peer);
     });
   });
 }

@@ -34,8 +34,8 @@ export const counterBugs: readonly Bug[] = [
     name: "counter-ack-before-write",
     bug: "adds are acknowledged before they are stored",
     file: "counter.ts",
-    from: "await add(delta);",
-    to: "add(delta);",
+    from: "await storeDelta(delta);",
+    to: "storeDelta(delta);",
     target: "g-counter",
   },
   {
@@ -51,7 +51,7 @@ export const counterBugs: readonly Bug[] = [
     bug: "a restarted node serves requests before it has reloaded its sum",
     file: "counter.ts",
     from:
-      "node.holdRequests(sync().then(() => Promise.all(node.ids.map(fetch))));",
+      "node.holdRequests(sync().then(() => Promise.all(node.ids.map(loadSum))));",
     to: "node.holdRequests(Promise.resolve());",
     target: "g-counter",
   },
@@ -59,7 +59,7 @@ export const counterBugs: readonly Bug[] = [
     name: "counter-waits-for-ever",
     bug: "a rejected write is retried without rereading the store",
     file: "counter.ts",
-    from: "await fetch(id);\n      const [version",
+    from: "await loadSum(id);\n      const [version",
     to: "\n      const [version",
     target: "g-counter",
     needsWatchdog: true,
