@@ -83,7 +83,7 @@ export default function transactions(node: Node): void {
     min: 1,
   });
   const store = new Store(node);
-  const links = new Links(node);
+  const links = new Links(node, store);
 
   // ---------------------------------------------- 1. a node runs a transaction
 
@@ -114,8 +114,7 @@ export default function transactions(node: Node): void {
     const { id, ids } = node;
     for (let step = 1; step < ids.length; step *= 2) {
       const link = links.current(ids[(ids.indexOf(id) + step) % ids.length]);
-      const unsent = link.writesToSend(store, link.sent);
-      if (unsent.length > 0) links.sendDelta(link, store, link.sent);
+      if (link.hasUnsentWrites()) links.sendDelta(link, "unsent");
     }
   });
 
@@ -134,19 +133,17 @@ export default function transactions(node: Node): void {
     }
     // Reject a delta that follows a gap, because its writes may causally depend
     // on the missing changes.
-    if (since > link.received) return reportGap(node, links, link, serial);
+    if (since > link.received) return reportGap(links, link, serial);
 
     for (const write of writes) store.merge(write);
-    link.markShared(store, writes);
-    link.received = Math.max(link.received, upTo);
-    if (serial >= link.gap) link.gap = 0;
+    link.onMerged(writes, upTo, serial);
     onMerged(src);
   });
 
   // ------------------------------------------------- the mechanisms for faults
 
   pollPeriodically(node, links);
-  resendLostChanges(node, store, links);
+  resendLostChanges(node, links);
   answerFences(node, store, links);
 }
 
@@ -245,69 +242,168 @@ const LINKS_PER_PEER = 2;
  */
 const UNKNOWN = "";
 
+/**
+ * The size, in characters, below which unacknowledged writes are resent even
+ * without evidence that they were lost.
+ */
+const SMALL_DELTA = 1000;
+
+/**
+ * The changes in a delta. A delta with all unacknowledged changes is called a
+ * repair, because it can fill any gap.
+ */
+type Scope = "unsent" | "unacknowledged";
+
 /** The state of replication between this node and one incarnation of a peer. */
 class Link {
-  /**
-   * The number of the last change that this node has sent to the peer. The
-   * delta that carried it may have been lost.
-   */
-  sent = 0;
-  /**
-   * The number of the peer's last change that this node has merged. All earlier
-   * changes have been merged too.
-   */
-  received = 0;
+  constructor(
+    private readonly node: Node,
+    private readonly store: Store,
+    readonly peer: string,
+    readonly incarnation: string,
+  ) {}
+
+  // ---------------------------------------------- receiving the peer's changes
+
+  /** The highest serial number that this node has received from the peer. */
+  #seen = 0;
+  #received = 0;
+  #gap = 0;
+  #gapTimer: Timer | undefined;
   /**
    * The versions that the peer itself sent to this node, by key, so that they
    * are not sent back. An entry is removed once the peer acknowledges the
    * change number that this node assigned to the version.
    */
-  readonly shared = new Map<string, Version>();
+  readonly #shared = new Map<string, Version>();
 
-  // The remaining fields serve to recover from faults.
+  /**
+   * The number of the peer's last change that this node has merged. All earlier
+   * changes have been merged too.
+   */
+  get received(): number {
+    return this.#received;
+  }
 
-  /** The highest serial number that this node has received from the peer. */
-  seen = 0;
   /**
    * The serial number of the last delta that was rejected because earlier
    * changes were missing, or 0 once that gap is filled.
    */
-  gap = 0;
-  /** The timer of the next extra poll. */
-  gapTimer: Timer | undefined;
+  get gap(): number {
+    return this.#gap;
+  }
+
+  onMessage(serial: number): void {
+    this.#seen = Math.max(this.#seen, serial);
+  }
+
+  /** Records that the store has merged the peer's delta `serial`. */
+  onMerged(writes: readonly Write[], upTo: number, serial: number): void {
+    for (const [key, , time] of writes) {
+      const version = this.store.get(key);
+      if (version && !isAfter(version.time, time)) {
+        this.#shared.set(key, version);
+      }
+    }
+    this.#received = Math.max(this.#received, upTo);
+    if (serial >= this.#gap) this.#gap = 0;
+  }
+
+  /** Records that changes are missing before the peer's delta `serial`. */
+  onGap(serial: number): void {
+    this.#gap = Math.max(this.#gap, serial);
+  }
+
+  /** Runs a task later if the gap is still open. Replaces any earlier task. */
+  ifGapRemains(ms: number, task: () => void): void {
+    this.#gapTimer?.cancel();
+    this.#gapTimer = this.node.after(ms, () => {
+      if (this.#gap > 0) task();
+    });
+  }
+
+  // ----------------------------------------------- sending this node's changes
+
+  /**
+   * The number of the last change that this node has sent to the peer. The
+   * delta that carried it may have been lost.
+   */
+  #sent = 0;
   /** The `received` field of the peer's latest progress report. */
-  acknowledged = 0;
+  #acknowledged = 0;
   /** The serial number of that report. */
-  reportSerial = 0;
-  /**
-   * The most recent repair sent to the peer. A repair is a delta that contains
-   * all changes after `acknowledged` and can therefore fill any gap.
-   */
-  repair = { serial: 0, sentAt: 0, delay: 0 };
+  #reportSerial = 0;
+  /** The most recent repair, and the time that it has to arrive, in ms. */
+  #repair = { serial: 0, sentAt: 0, delay: 0 };
 
-  constructor(readonly peer: string, readonly incarnation: string) {}
+  hasUnsentWrites(): boolean {
+    return this.#writesSince(this.#sent).length > 0;
+  }
 
-  /**
-   * Returns the writes after change number `since`, except those that the peer
-   * already has.
-   */
-  writesToSend(store: Store, since: number): Write[] {
-    const { shared, incarnation } = this;
-    return store.changesSince(since)
+  /** Returns the contents of the delta `serial`, and counts them as sent. */
+  nextDelta(scope: Scope, serial: number) {
+    const since = scope === "unsent" ? this.#sent : this.#acknowledged;
+    const writes = this.#writesSince(since);
+    this.#sent = this.store.lastChange;
+    if (since === this.#acknowledged) {
+      const delay = resendDelay(writes);
+      this.#repair = { serial, sentAt: this.node.now(), delay };
+    }
+    return { seen: this.#seen, since, upTo: this.#sent, writes };
+  }
+
+  /** Returns the writes after a change, except those that the peer has. */
+  #writesSince(since: number): Write[] {
+    return this.store.changesSince(since)
       .filter((version) =>
-        version.time[1] !== incarnation && shared.get(version.key) !== version
+        version.time[1] !== this.incarnation &&
+        this.#shared.get(version.key) !== version
       )
       .map(({ key, value, time }) => [key, value, time]);
   }
 
-  /** Records that the peer has these writes, so that they are not sent back. */
-  markShared(store: Store, writes: readonly Write[]): void {
-    for (const [key, , time] of writes) {
-      const version = store.get(key);
-      if (version && !isAfter(version.time, time)) {
-        this.shared.set(key, version);
-      }
+  // -------------------------------------------- deciding when to send a repair
+
+  /**
+   * Records the peer's progress report. Returns false, without recording it, if
+   * the report is outdated or was addressed to another incarnation of this
+   * node.
+   */
+  acknowledge({ to, serial, received }: Progress): boolean {
+    if (to !== this.node.incarnation) return false;
+    if (serial <= this.#reportSerial) return false;
+    this.#reportSerial = serial;
+    if (received > this.#acknowledged) this.#repair.delay = 0;
+    this.#acknowledged = received;
+    this.#sent = Math.max(this.#sent, received);
+    for (const [key, { change }] of this.#shared) {
+      if (change <= received) this.#shared.delete(key);
     }
+    return true;
+  }
+
+  /**
+   * Decides whether the peer's gap calls for another repair. A peer keeps
+   * reporting a gap while the repair is in flight, so the repair is presumed
+   * lost only if the peer rejects a delta that was sent after it. That delta may
+   * merely have overtaken the repair, so a large repair gets extra time to
+   * arrive.
+   */
+  needsRepair(peerGap: number): boolean {
+    const { serial, sentAt, delay } = this.#repair;
+    const elapsed = Math.abs(this.node.now() - sentAt); // Clocks may jump.
+    return peerGap > serial && elapsed >= delay;
+  }
+
+  /**
+   * Returns whether the unacknowledged writes are small enough to resend
+   * without evidence that they were lost.
+   */
+  isBacklogSmall(): boolean {
+    const writes = this.#writesSince(this.#acknowledged);
+    // The first comparison avoids serializing a long backlog.
+    return writes.length < SMALL_DELTA &&
+      canonicalJson(writes).length < SMALL_DELTA;
   }
 }
 
@@ -322,7 +418,7 @@ class Links {
   /** The serial number of this node's last message before its latest fence. */
   fence = 0;
 
-  constructor(private readonly node: Node) {}
+  constructor(private readonly node: Node, private readonly store: Store) {}
 
   current(peer: string): Link {
     return this.byPeer.get(peer)?.[0] ?? this.#select(peer, UNKNOWN);
@@ -331,7 +427,7 @@ class Links {
   /** Records a peer's message, and returns the link to its sender. */
   hear(peer: string, { from, serial }: { from: string; serial: number }): Link {
     const link = this.#select(peer, from);
-    link.seen = Math.max(link.seen, serial);
+    link.onMessage(serial);
     return link;
   }
 
@@ -349,24 +445,16 @@ class Links {
   #select(peer: string, incarnation: string): Link {
     const known = this.byPeer.get(peer) ?? [];
     const link = known.find((link) => link.incarnation === incarnation) ??
-      new Link(peer, incarnation);
+      new Link(this.node, this.store, peer, incarnation);
     const others = known.filter((other) => other !== link);
     this.byPeer.set(peer, [link, ...others].slice(0, LINKS_PER_PEER));
     return link;
   }
 
-  /** Sends the changes after number `since`. */
-  sendDelta(link: Link, store: Store, since: number): void {
+  sendDelta(link: Link, scope: Scope): void {
     const head = this.#nextHeader(link);
-    const writes = link.writesToSend(store, since);
-    const upTo = store.lastChange;
-    const { peer, seen } = link;
-    this.node.send(peer, delta({ ...head, seen, since, upTo, writes }));
-    link.sent = upTo;
-    if (since === link.acknowledged) {
-      const delay = resendDelay(writes);
-      link.repair = { serial: head.serial, sentAt: this.node.now(), delay };
-    }
+    const contents = link.nextDelta(scope, head.serial);
+    this.node.send(link.peer, delta({ ...head, ...contents }));
   }
 
   /** Reports how many of the peer's changes this node has merged. */
@@ -410,17 +498,15 @@ const GAP_POLLS = 10;
  * Asks a peer for the changes that are missing before its delta `serial`. Then
  * polls faster for a while, in case the nack or the repair is lost.
  */
-function reportGap(node: Node, links: Links, link: Link, serial: number): void {
-  link.gap = Math.max(link.gap, serial);
+function reportGap(links: Links, link: Link, serial: number): void {
+  link.onGap(serial);
   links.sendProgress(nack, link);
   pollUntilFilled(GAP_POLLS);
 
   function pollUntilFilled(pollsLeft: number): void {
-    link.gapTimer?.cancel();
-    link.gapTimer = node.after(GAP_POLL_INTERVAL, () => {
-      if (link.gap === 0 || pollsLeft === 0) return;
+    link.ifGapRemains(GAP_POLL_INTERVAL, () => {
       links.sendProgress(poll, link);
-      pollUntilFilled(pollsLeft - 1);
+      if (pollsLeft > 1) pollUntilFilled(pollsLeft - 1);
     });
   }
 }
@@ -451,72 +537,23 @@ function pollPeriodically(node: Node, links: Links): void {
 // ---------------------------------------------- faults: resending lost changes
 
 /**
- * The size, in characters, below which unacknowledged writes are resent even
- * without evidence that they were lost.
- */
-const SMALL_DELTA = 1000;
-
-/**
  * Answers nacks and polls. If changes appear to be lost, the answer is a
  * repair, which repeats all changes that the peer has not acknowledged.
  */
-function resendLostChanges(node: Node, store: Store, links: Links): void {
+function resendLostChanges(node: Node, links: Links): void {
   node.on(nack, (report, { src }) => {
     const link = links.hear(src, report);
-    if (!acknowledge(link, report)) return;
-    if (needsRepair(link, report.gap)) {
-      links.sendDelta(link, store, link.acknowledged);
+    if (link.acknowledge(report) && link.needsRepair(report.gap)) {
+      links.sendDelta(link, "unacknowledged");
     }
   });
 
   node.on(poll, (report, { src }) => {
     const link = links.hear(src, report);
-    const isResent = acknowledge(link, report) &&
-      (needsRepair(link, report.gap) || isBacklogSmall(link));
-    links.sendDelta(link, store, isResent ? link.acknowledged : link.sent);
+    const isResent = link.acknowledge(report) &&
+      (link.needsRepair(report.gap) || link.isBacklogSmall());
+    links.sendDelta(link, isResent ? "unacknowledged" : "unsent");
   });
-
-  /**
-   * Records a peer's progress report. Returns false, without recording it, if
-   * the report is outdated or was addressed to another incarnation of this
-   * node.
-   */
-  function acknowledge(
-    link: Link,
-    { to, serial, received }: Progress,
-  ): boolean {
-    if (to !== node.incarnation || serial <= link.reportSerial) return false;
-    link.reportSerial = serial;
-    if (received > link.acknowledged) link.repair.delay = 0;
-    link.acknowledged = received;
-    link.sent = Math.max(link.sent, received);
-    for (const [key, { change }] of link.shared) {
-      if (change <= received) link.shared.delete(key);
-    }
-    return true;
-  }
-
-  /**
-   * Decides whether a gap calls for another repair. A peer keeps reporting a
-   * gap while the repair is in flight, so the repair is presumed lost only if
-   * the peer rejects a delta that was sent after it. That delta may merely have
-   * overtaken the repair, so a large repair gets extra time to arrive.
-   */
-  function needsRepair({ repair }: Link, gap: number): boolean {
-    const elapsed = Math.abs(node.now() - repair.sentAt); // Clocks may jump.
-    return gap > repair.serial && elapsed >= repair.delay;
-  }
-
-  /**
-   * Returns whether the unacknowledged writes are small enough to resend
-   * without evidence that they were lost.
-   */
-  function isBacklogSmall(link: Link): boolean {
-    const writes = link.writesToSend(store, link.acknowledged);
-    // The first comparison avoids serializing a long backlog.
-    return writes.length < SMALL_DELTA &&
-      canonicalJson(writes).length < SMALL_DELTA;
-  }
 }
 
 /**
