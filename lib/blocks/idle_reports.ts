@@ -7,7 +7,7 @@
 import { message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
 import { natural } from "../protocol/shapes.ts";
-import { SILENCE } from "./replicated_log.ts";
+import { SILENCE } from "./log_polling.ts";
 
 /** A report that the sender is idle and has applied `length` slots. */
 const idle = message("log_idle", { length: natural });

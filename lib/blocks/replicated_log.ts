@@ -7,6 +7,7 @@
 import { type Node } from "../node/node.ts";
 import { type Timer } from "../node/runtime.ts";
 import { type Shape, string, tuple } from "../protocol/shapes.ts";
+import { LogPolling } from "./log_polling.ts";
 import { SlotLog } from "./slots.ts";
 
 /** The options of {@linkcode ReplicatedLog}, which define its entries. */
@@ -50,37 +51,10 @@ const SEGMENT_SLOTS = 128;
 /** The maximum number of slots that can follow the last stored segment. */
 const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
 /**
- * The longest time that a node waits for a new slot before it polls lin-kv, in
- * ms. It leaves time for three reads at a latency of 100 ms, so that the node
- * lags by at most 1.5 s.
- */
-export const SILENCE = 750;
-/** The number of steps in which the node measures that time. */
-const SILENT_TICKS = 3;
-/**
  * The minimum time that a node waits for a missing slot to arrive in a message
  * before reading it from lin-kv, in ms.
  */
 const REORDERING = 100;
-/**
- * How long a node finds slots in lin-kv while its peers report none, before it
- * assumes that it is cut off, in ms. At a latency of 100 ms, this time
- * ends between the first and the second reply.
- */
-const UNREPORTED = 300;
-/**
- * The number of slots that a node that is cut off requests in its first two
- * round trips. After them, it requests at least `SEGMENT_SLOTS` at a time, which
- * is more than a writer fills in a round trip of 200 ms at one slot per 2 ms.
- */
-const READ_AHEAD = [1, 12];
-/** The duration of a read that shows a latency above 100 ms, in ms. */
-const SLOW_READ = 250;
-/**
- * How long a node does not read ahead after such a read, in ms. On a slow
- * network, a late report would often be mistaken for a cut link.
- */
-const SLOW_PERIOD = 10_000;
 
 /**
  * A log in lin-kv whose entries all nodes apply in the same order, so that they
@@ -127,6 +101,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   readonly #options: ReplicatedLogOptions<T>;
   readonly #slots: SlotLog<Chosen<T>, null>;
   readonly #segments: SlotLog<T, null>;
+  /** Decides when and how far to read. Safety does not depend on it. */
+  readonly #polling: LogPolling;
 
   /** The next slot to apply. */
   #next = 0;
@@ -161,16 +137,6 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   /** Whether all segments have been read. Slots can be applied only then. */
   #isApplying = false;
   #isReady = false;
-  /** The ticks since the node wrote a slot, received a new one, or polled. */
-  #silentTicks = 0;
-  /** The durations of the last two polls, in ms. */
-  #pollTimes: readonly [number, number] = [0, 0];
-  /** The time at which the node last wrote or received a slot, in ms. */
-  #latestAt = -Infinity;
-  /** Whether the node has missed slots, and no peer has reported one since. */
-  #isCutOff = false;
-  /** The time until which the network counts as slow, in ms. */
-  #slowUntil = -Infinity;
   #gapTimer: Timer | undefined;
   /** The most recently started read of segments or slots. */
   #reading: Promise<void> | undefined;
@@ -190,6 +156,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const slot = tuple<Chosen<T>>(string, shape);
     this.#slots = new SlotLog(node.linKv, name, slot, null);
     this.#segments = new SlotLog(node.linKv, `${name}/segment`, shape, null);
+    this.#polling = new LogPolling(node, {
+      length: () => this.#next,
+      readMissing: (end) => this.#readMissing(end),
+      catchUp: () => this.catchUp(),
+      onIdle: options.onIdle ?? (() => true),
+    });
     node.reveal("replicated-log", { name, log: this, unsaved: this.#unsaved });
     node.onInit(() => {
       this.#recovery = this.#recover()
@@ -282,7 +254,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   learn(slot: number, entry: T): void {
-    this.#isCutOff = false;
+    this.#polling.onReport();
     this.#learnLatest(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
     // On a slow network, the missing message is likely to arrive before the
@@ -303,10 +275,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
 
   /** Learns a slot that has just been written, which postpones the next poll. */
   #learnLatest(slot: number, entry: T): void {
-    this.#latestAt = this.#node.now();
     const before = this.#next;
     this.#learn(slot, entry);
-    if (this.#next > before) this.#silentTicks = 0;
+    this.#polling.onLatestSlot({ hasGrown: this.#next > before });
   }
 
   #learnFromStore(slot: number, chosen: Chosen<T> | null): void {
@@ -363,7 +334,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * may be outdated, so only lin-kv can show where the log currently ends.
    */
   #readToEnd(): Promise<void> {
-    return this.#isReady ? this.#readRecentSlots() : this.#readBacklog();
+    return this.#isReady ? this.#polling.readToEnd() : this.#readBacklog();
   }
 
   /**
@@ -374,30 +345,6 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const first = this.#next;
     const found = await this.#slots.readFrom(first, MAX_BACKLOG);
     found.forEach((chosen, i) => this.#learn(first + i, chosen && chosen[1]));
-  }
-
-  /**
-   * Reads to the end of the log with few messages. A node uses this when it is
-   * probably only a few slots behind. The more slots the node finds, the more
-   * it requests in the next round trip, so it can catch up even with a busy
-   * writer. A node that is cut off also reads ahead, unless the network is too
-   * slow for a lag of 1.5 s anyway.
-   */
-  async #readRecentSlots(): Promise<void> {
-    const start = this.#node.now();
-    for (let round = 0, found = 0;; round++) {
-      const sentAt = this.#node.now();
-      const readsAhead = this.#isCutOff && sentAt >= this.#slowUntil;
-      const minimum = readsAhead ? READ_AHEAD[round] ?? SEGMENT_SLOTS : 1;
-      const count = Math.min(Math.max(found, minimum), MAX_BACKLOG);
-      const end = this.#next + count;
-      await this.#readMissing(end);
-      const now = this.#node.now();
-      if (now - sentAt > SLOW_READ) this.#slowUntil = now + SLOW_PERIOD;
-      if (this.#next < end) return;
-      found += count;
-      this.#isCutOff ||= now - Math.max(start, this.#latestAt) > UNREPORTED;
-    }
   }
 
   /** Reads the slots before `end` that this node does not know yet. */
@@ -452,19 +399,6 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const segments = this.#reading = this.#readSegments();
     await Promise.all([segments, this.catchUp()]);
     this.#isReady = true;
-    this.#pollWhenSilent();
-  }
-
-  #pollWhenSilent(): void {
-    this.#node.after(SILENCE / SILENT_TICKS, async () => {
-      this.#pollWhenSilent();
-      if (++this.#silentTicks < SILENT_TICKS) return;
-      this.#silentTicks = 0;
-      const { onIdle = () => true } = this.#options;
-      if (!onIdle(this.#next, Math.min(...this.#pollTimes))) return;
-      const start = this.#node.now();
-      await this.catchUp();
-      this.#pollTimes = [this.#pollTimes[1], this.#node.now() - start];
-    });
+    this.#polling.start();
   }
 }
