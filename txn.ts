@@ -136,7 +136,7 @@ export default function transactions(node: Node): void {
     if (since > link.received) return reportGap(links, link, serial);
 
     for (const write of writes) store.merge(write);
-    link.onMerged(writes, upTo, serial);
+    link.recordDelta(writes, upTo, serial);
     onMerged(src);
   });
 
@@ -293,12 +293,12 @@ class Link {
     return this.#gap;
   }
 
-  onMessage(serial: number): void {
+  recordMessage(serial: number): void {
     this.#seen = Math.max(this.#seen, serial);
   }
 
   /** Records that the store has merged the peer's delta `serial`. */
-  onMerged(writes: readonly Write[], upTo: number, serial: number): void {
+  recordDelta(writes: readonly Write[], upTo: number, serial: number): void {
     for (const [key, , time] of writes) {
       const version = this.store.get(key);
       if (version && !isAfter(version.time, time)) {
@@ -310,7 +310,7 @@ class Link {
   }
 
   /** Records that changes are missing before the peer's delta `serial`. */
-  onGap(serial: number): void {
+  recordGap(serial: number): void {
     this.#gap = Math.max(this.#gap, serial);
   }
 
@@ -341,7 +341,7 @@ class Link {
   }
 
   /** Returns the contents of the delta `serial`, and counts them as sent. */
-  nextDelta(scope: Scope, serial: number) {
+  takeDelta(scope: Scope, serial: number) {
     const since = scope === "unsent" ? this.#sent : this.#acknowledged;
     const writes = this.#writesSince(since);
     this.#sent = this.store.lastChange;
@@ -427,7 +427,7 @@ class Links {
   /** Records a peer's message, and returns the link to its sender. */
   hear(peer: string, { from, serial }: { from: string; serial: number }): Link {
     const link = this.#select(peer, from);
-    link.onMessage(serial);
+    link.recordMessage(serial);
     return link;
   }
 
@@ -453,7 +453,7 @@ class Links {
 
   sendDelta(link: Link, scope: Scope): void {
     const head = this.#nextHeader(link);
-    const contents = link.nextDelta(scope, head.serial);
+    const contents = link.takeDelta(scope, head.serial);
     this.node.send(link.peer, delta({ ...head, ...contents }));
   }
 
@@ -499,7 +499,7 @@ const GAP_POLLS = 10;
  * polls faster for a while, in case the nack or the repair is lost.
  */
 function reportGap(links: Links, link: Link, serial: number): void {
-  link.onGap(serial);
+  link.recordGap(serial);
   links.sendProgress(nack, link);
   pollUntilFilled(GAP_POLLS);
 
