@@ -176,15 +176,24 @@ export default function counter(node: Node): void {
       if (outdatedPeers.size > 0) sendGossip(node.pick([...outdatedPeers]));
     });
     node.every(HEARTBEAT, () => sendGossip(node.pick(node.peers)));
-    // If a peer has been silent for a long time, read its sum from seq-kv.
-    node.every(HEARTBEAT, async () => {
-      const peer = node.pick(node.peers);
-      const silence = node.now() - (lastHeardAt.get(peer) ?? 0);
-      if (silence < 2 * HEARTBEAT * node.ids.length) return;
+    node.every(HEARTBEAT, () => loadIfSilent(node.pick(node.peers)));
+  });
+
+  /** Whether `loadIfSilent` is waiting for seq-kv, which may never reply. */
+  let isLoading = false;
+
+  /** Reads a peer's sum from seq-kv if that peer has long been silent. */
+  async function loadIfSilent(peer: string): Promise<void> {
+    const silence = node.now() - (lastHeardAt.get(peer) ?? 0);
+    if (isLoading || silence < 2 * HEARTBEAT * node.ids.length) return;
+    isLoading = true;
+    try {
       await sync();
       await loadSum(peer);
-    });
-  });
+    } finally {
+      isLoading = false;
+    }
+  }
 }
 
 if (import.meta.main) await run(counter);

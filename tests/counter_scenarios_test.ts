@@ -138,3 +138,24 @@ Deno.test("counter: --help states the unit of each interval", () => {
   assert.throws(help, /--commit-interval.*\n.*\bms\b/);
   assert.throws(help, /--gossip-interval.*\n.*\bms\b/);
 });
+
+Deno.test("counter: a node without seq-kv retries one request, and reads a silent peer's sum afterward", async () => {
+  const cluster = new Cluster(counter, { nodes: 2, latency: 1 });
+  await cluster.pass(100);
+  cluster.isLost = (src, dest) => src === "n1" || dest === "n1";
+  await cluster.request("n0", { type: "add", delta: 5 });
+  await cluster.pass(30_000);
+  cluster.sent.length = 0;
+  await cluster.pass(5000);
+  const writes = cluster.sent.filter(({ src, dest }) =>
+    src === "n1" && dest === "seq-kv"
+  );
+  assert.equal(new Set(writes.map(({ body }) => body.value)).size, 1);
+
+  cluster.isLost = undefined;
+  cluster.partition(["n0"], ["n1"]);
+  await cluster.pass(2000);
+  await cluster.request("n0", { type: "add", delta: 2 });
+  await cluster.pass(3000);
+  assert.equal((await cluster.request("n1", { type: "read" })).value, 7);
+});
