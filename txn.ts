@@ -221,6 +221,11 @@ class Store {
       .filter((version) => this.get(version.key) === version);
   }
 
+  /** Checks whether more than `count` stored versions follow change `since`. */
+  hasMoreSince(since: number, count: number): boolean {
+    return (this.#changes.at(-1 - count)?.change ?? 0) > since;
+  }
+
   /** Drops the overwritten versions once they outnumber the current ones. */
   compact(): void {
     if (this.#changes.length > 2 * this.#versions.size) {
@@ -247,6 +252,8 @@ const UNKNOWN = "";
  * without evidence that they were lost.
  */
 const SMALL_DELTA = 1000;
+/** The most changes that a node examines to find out whether that is so. */
+const MAX_SCAN = 100;
 
 /**
  * The changes in a delta. A delta with all unacknowledged changes is called a
@@ -329,6 +336,8 @@ class Link {
    * delta that carried it may have been lost.
    */
   #sent = 0;
+  /** The last change up to which the peer has all that has not been sent. */
+  #skipped = 0;
   /** The `received` field of the peer's latest progress report. */
   #acknowledged = 0;
   /** The serial number of that report. */
@@ -337,7 +346,10 @@ class Link {
   #repair = { serial: 0, sentAt: 0, delay: 0 };
 
   hasUnsentWrites(): boolean {
-    return this.#writesSince(this.#sent).length > 0;
+    const since = Math.max(this.#sent, this.#skipped);
+    if (this.#writesSince(since).length > 0) return true;
+    this.#skipped = this.store.lastChange; // Do not examine these again.
+    return false;
   }
 
   /** Returns the contents of the delta `serial`, and counts them as sent. */
@@ -373,12 +385,14 @@ class Link {
     if (to !== this.node.incarnation) return false;
     if (serial <= this.#reportSerial) return false;
     this.#reportSerial = serial;
-    if (received > this.#acknowledged) this.#repair.delay = 0;
+    if (received > this.#acknowledged) {
+      this.#repair.delay = 0;
+      for (const [key, { change }] of this.#shared) {
+        if (change <= received) this.#shared.delete(key);
+      }
+    }
     this.#acknowledged = received;
     this.#sent = Math.max(this.#sent, received);
-    for (const [key, { change }] of this.#shared) {
-      if (change <= received) this.#shared.delete(key);
-    }
     return true;
   }
 
@@ -400,10 +414,10 @@ class Link {
    * without evidence that they were lost.
    */
   isBacklogSmall(): boolean {
-    const writes = this.#writesSince(this.#acknowledged);
-    // The first comparison avoids serializing a long backlog.
-    return writes.length < SMALL_DELTA &&
-      canonicalJson(writes).length < SMALL_DELTA;
+    const since = this.#acknowledged;
+    // A peer that never hears this node must not cause ever longer scans.
+    return !this.store.hasMoreSince(since, MAX_SCAN) &&
+      canonicalJson(this.#writesSince(since)).length < SMALL_DELTA;
   }
 }
 

@@ -336,6 +336,8 @@ const received = message("received", { by: string, count: natural });
 const MAX_UNITS_PER_MESSAGE = 1000;
 /** The maximum time between retransmissions to a silent peer, in ms. */
 const MAX_GAP = 1000;
+/** The number of transmissions after which a batch takes no more new units. */
+const GROWING_TRANSMISSIONS = 3;
 
 /** The outgoing stream of this node's units to one peer. */
 interface Link {
@@ -353,11 +355,15 @@ function linkTo(node: Node, peer: string, interval: number): Link {
   const unacknowledged = new Queue<Unit>();
   let first = 0;
   let isThrottled = false;
+  let batch: Unit[] = [];
   const sender = new SelectiveRepeat<"batch">(node, {
     max: MAX_GAP,
-    transmit() {
-      const units = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
-      node.send(peer, news({ by: node.incarnation, first, units }));
+    transmit(_, last) {
+      // A peer that stays silent must not cost more and more.
+      if ((last?.count ?? 0) < GROWING_TRANSMISSIONS) {
+        batch = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
+      }
+      node.send(peer, news({ by: node.incarnation, first, units: batch }));
     },
   });
   const send = () => {
