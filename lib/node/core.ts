@@ -400,9 +400,11 @@ export abstract class NodeCore {
         `already initialized as ${this.id}`,
       );
     }
-    const { clients, external, owner } = this[PARTS];
+    const { clients, external, owner, runtime } = this[PARTS];
     this.#id = body.node_id;
-    const word = () => Math.floor(owner.random() * 2 ** 52).toString(36);
+    // Modulo 1, the sum is as unpredictable as the better of its two parts.
+    const fraction = () => (owner.random() + (runtime.entropy?.() ?? 0)) % 1;
+    const word = () => Math.floor(fraction() * 2 ** 52).toString(36);
     this.#incarnation = `${this.id}.${word()}.${word()}`;
     this.#ids = body.node_ids;
     this.#peers = body.node_ids.filter((id) => id !== this.id);

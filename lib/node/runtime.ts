@@ -33,6 +33,13 @@ export interface Runtime {
    * each time that it starts.
    */
   random(): number;
+  /**
+   * Returns a random number in [0, 1) from the operating system, for a runtime
+   * whose {@linkcode random} has a seed that is too short for an incarnation.
+   *
+   * @default only {@linkcode random} is used
+   */
+  entropy?(): number;
   /** Calls a function once, after about `ms` milliseconds. */
   setTimer(callback: () => void, ms: number): Timer;
   /** Sends a message. Its body is already JSON text. */

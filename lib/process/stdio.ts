@@ -94,7 +94,11 @@ function processRuntime(output: MessageWriter, pauses: PauseDetector): Runtime {
     args: Deno.args,
     now: () => performance.now(),
     inputAge: (src) => pauses.inputAge(src),
-    random: Math.random,
+    random: Math.random, // It is fast, but its seed has only 64 bits.
+    entropy() {
+      const [bits] = crypto.getRandomValues(new BigUint64Array(1));
+      return Number(bits >> 12n) / 2 ** 52;
+    },
     setTimer: (callback, ms) => {
       const id = setTimeout(callback, Math.min(ms, MAX_TIMER));
       return { cancel: () => clearTimeout(id) };
