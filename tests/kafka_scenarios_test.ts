@@ -489,3 +489,42 @@ Deno.test("kafka: --help states the unit of the interval", () => {
   const help = (): Cluster => new Cluster(kafka, { args: ["--help"] });
   assert.throws(help, /--commit-interval.*\n.*\bms\b/);
 });
+
+Deno.test("kafka: a distant node's first send behind a partition is acknowledged, however busy the owner is", async () => {
+  // A slow owner takes long to reach a call for help. With a fast one, the call
+  // can fall on a segment's first slot, or the timeout can expire during a poll.
+  const cases = listed({
+    quick: [[700, 0]],
+    all: [[700, 0], [2, 15], [2, 400]],
+  });
+  for (const [gap, phase] of cases) {
+    const cluster = new Cluster(kafka, { nodes: 2 });
+    cluster.latencyOf = (...ends) => ends.includes("n0") ? 1 : 100;
+    await cluster.pass(3000 + phase);
+    cluster.partition(["n0"], ["n1"]);
+    const send = { type: "send", key: "a", msg: 0 };
+    const keepBusy = (): void => {
+      cluster.submit("n0", send);
+      cluster.after(gap, keepBusy);
+    };
+    keepBusy();
+    await cluster.request("n1", send);
+  }
+});
+
+Deno.test("kafka: a node that hears the owner but not lin-kv does not pile up writes", async () => {
+  const cluster = new Cluster(kafka, { nodes: 2, latency: 5 });
+  await cluster.pass(2000);
+  cluster.isLost = (src, dest) =>
+    src === "n1" && dest === "n0" || src === "lin-kv" && dest === "n1";
+  for (let msg = 0; msg < 30; msg++) {
+    for (const id of cluster.ids) {
+      cluster.submit(id, { type: "send", key: "a", msg });
+    }
+    await cluster.pass(300);
+  }
+  const writes = cluster.sent.filter(({ src, body }) =>
+    src === "n1" && body.type === "cas"
+  );
+  assert.deepEqual(writes, []);
+});

@@ -59,6 +59,7 @@ interface PolledLog {
 export class LogPolling {
   /** The ticks since the node wrote a slot, received a new one, or polled. */
   #silentTicks = 0;
+  #lastPoll: Promise<void> | undefined;
   /** The durations of the last two polls, in ms. */
   #pollTimes: readonly [number, number] = [0, 0];
   /** The time at which the node last wrote or received a slot, in ms. */
@@ -95,7 +96,10 @@ export class LogPolling {
     this.#silentTicks = 0;
     if (!log.onIdle(log.length(), Math.min(...this.#pollTimes))) return;
     const start = node.now();
-    await log.catchUp();
+    const poll = log.catchUp();
+    if (poll === this.#lastPoll) return; // It still waits for an earlier read.
+    this.#lastPoll = poll;
+    await poll;
     this.#pollTimes = [this.#pollTimes[1], node.now() - start];
   }
 

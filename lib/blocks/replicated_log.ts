@@ -231,10 +231,14 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * the slot yet. The entry is applied only if the log grows up to it.
    */
   async writeAhead(entry: T): Promise<void> {
-    for (let lead = 4;; lead *= 2) {
-      const slot = this.#next + lead;
+    const start = this.#next;
+    // A call that is too far ahead waits long for the writer, so the lead starts
+    // small and grows with the log.
+    for (let lead = 1;; lead *= 2) {
+      const growth = this.#next - start;
+      let slot = Math.max(this.#next, this.#unproposed) + growth + lead;
       // The writer of a segment's first slot has to save earlier segments.
-      if (slot % SEGMENT_SLOTS === 0) continue;
+      if (slot % SEGMENT_SLOTS === 0) slot++;
       if (await this.#slots.writeIfEmpty(slot, ["", entry])) return;
     }
   }

@@ -180,6 +180,8 @@ export class StateMachine<C, R> {
   readonly #helping: Helping<Batch<C>>;
   /** The number of `written` messages that have arrived. */
   #reports = 0;
+  /** The number of slots that this node has had to read from lin-kv. */
+  #slotsRead = 0;
   /** Queues batches for the next available log slot. */
   readonly #write: (batches: Batch<C>[]) => Promise<void>;
   /**
@@ -216,7 +218,10 @@ export class StateMachine<C, R> {
       shape: batches,
       apply: (batches) => batches.filter((batch) => this.#applyOnce(batch)),
       merge: (slots) => merge(slots.flat()),
-      onRead: (index, batches) => this.#relayLater([index, batches]),
+      onRead: (index, batches) => {
+        this.#slotsRead++;
+        this.#relayLater([index, batches]);
+      },
       onIdle: (length, pollTime) => idleReports.exchange(length, pollTime),
     });
     this.submit = groupCommit(
@@ -334,11 +339,23 @@ export class StateMachine<C, R> {
       // or without any report, a link is cut, and looking would take too long.
       const slowGrowth = reports < this.#reports ? timeout / PIPELINE_DELAY : 1;
       const isCutOff = this.position - position > slowGrowth;
-      if (!isCutOff && !this.#isApplied(batch)) await this.#log.catchUp();
+      if (!isCutOff && !this.#isApplied(batch)) await this.#look(timeout / 2);
       if (this.#isApplied(batch)) return this.#writers.succeeded();
       this.#writers.timedOut(writer);
     }
     await this.#write([batch]);
+  }
+
+  /**
+   * Reads the log to its end. A busy writer can stay ahead of the reads for
+   * seconds, so the wait ends after `ms`, unless lin-kv has returned nothing. A
+   * write would then only add to the requests that are being retried.
+   */
+  async #look(ms: number): Promise<void> {
+    const slotsRead = this.#slotsRead;
+    const reading = this.#log.catchUp();
+    await Promise.race([reading, this.#node.sleep(ms)]);
+    if (this.#slotsRead === slotsRead) await reading;
   }
 
   // ----------------------------------------------------------- writing batches

@@ -11,6 +11,7 @@ import {
   type Message,
   type OutgoingRequest,
   type Program,
+  type Timer,
 } from "@glomers/maelstrom";
 import { parse, stringify } from "@glomers/maelstrom/basics";
 import { Clock } from "./clock.ts";
@@ -78,7 +79,7 @@ export interface ClusterOptions {
 export interface Answer {
   readonly replies: readonly Body[];
   /** Waits for the first reply. Returns undefined if the client times out. */
-  first(): Promise<Body | undefined>;
+  first(timeout?: number): Promise<Body | undefined>;
 }
 
 export class Cluster {
@@ -88,6 +89,8 @@ export class Cluster {
   readonly sent: Packet[] = [];
   /** The nodes' log lines. A logged exception also fails the test. */
   readonly log: string[] = [];
+  /** The longest time from a request of the test to its reply, in ms. */
+  oldestReply = 0;
   fault: Fault;
   /** A filter that drops chosen messages between servers. */
   isLost?: (src: string, dest: string, body: Body) => boolean;
@@ -134,6 +137,11 @@ export class Cluster {
     await this.#clock.advance(ms);
   }
 
+  /** Calls a function later, while the test waits for something else. */
+  after(ms: number, task: () => void): Timer {
+    return this.#clock.setTimer(task, ms);
+  }
+
   /** Waits until every node that is alive has answered `init`. */
   async ready(): Promise<void> {
     for (const [id, init] of this.#inits) {
@@ -178,16 +186,18 @@ export class Cluster {
   /** Sends a request that may fail, as a body or its JSON, without waiting. */
   submit(dest: string, body: Body | string, src = "c0"): Answer {
     const id = this.#onReply.size + 1;
-    const deadline = this.now() + CLIENT_TIMEOUT;
+    const sentAt = this.now();
     const replies: Body[] = [];
     const { promise, resolve } = Promise.withResolvers<Body>();
     this.#onReply.set(`${src} ${id}`, (reply) => {
       replies.push(reply);
+      this.oldestReply = Math.max(this.oldestReply, this.now() - sentAt);
       resolve(reply);
     });
     const text = typeof body === "string" ? body : stringify(body);
     this.send(src, dest, `${text.slice(0, -1)},"msg_id":${id}}`);
-    const first = () => this.#clock.advance(deadline - this.now(), promise);
+    const first = (timeout = CLIENT_TIMEOUT) =>
+      this.#clock.advance(sentAt + timeout - this.now(), promise);
     return { replies, first };
   }
 
@@ -249,6 +259,11 @@ export class Cluster {
   isUp(id: string): boolean {
     return this.#inits.get(id)?.replies.length === 1 &&
       this.#processes.get(id)?.isRunning === true;
+  }
+
+  /** Returns the number of a node's timers that have yet to fire. */
+  pendingTimers(id: string): number {
+    return this.#processes.get(id)?.pendingTimers ?? 0;
   }
 
   /** Separates groups. A server that is in no group still reaches them all. */

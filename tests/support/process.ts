@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Node, type Program } from "@glomers/maelstrom";
+import { Node, type Program, type Timer } from "@glomers/maelstrom";
 import {
   MessageWriter,
   readLines,
@@ -35,6 +35,7 @@ export class Process {
   #input = "";
   readonly #stdin = new Pipe();
   readonly #clock: Clock;
+  readonly #timers = new Set<Timer>();
 
   constructor(program: Program, { args, clock, random, onLine, log }: Host) {
     this.#clock = clock;
@@ -47,12 +48,14 @@ export class Process {
       now: () => clock.now,
       random: () => random.float(),
       setTimer: (callback, ms) => {
-        let isCanceled = false;
-        const fire = (): void => isCanceled ? undefined : callback();
+        const fire = (): void => {
+          if (this.#timers.delete(timer)) callback();
+        };
         const timer = clock.setTimer(() => this.#whenRunning(fire), ms);
+        this.#timers.add(timer);
         return {
-          cancel() {
-            isCanceled = true;
+          cancel: () => {
+            this.#timers.delete(timer);
             timer.cancel();
           },
         };
@@ -67,6 +70,10 @@ export class Process {
 
   get isRunning(): boolean {
     return this.#state === "running";
+  }
+
+  get pendingTimers(): number {
+    return this.#timers.size;
   }
 
   writeLine(line: string): void {

@@ -300,18 +300,18 @@ Deno.test("state machine: a writer helps only for a while after a call, and igno
 
 Deno.test("state machine: a call for help skips taken slots and the first slot of a segment", async () => {
   const cluster = await startCluster(1);
-  for (let slot = 0; slot < 119; slot++) {
+  for (let slot = 0; slot < 125; slot++) {
     await cluster.call("n0", say({ word: "a" }));
   }
-  for (const slot of [119, 124]) store(cluster, slot, ["n9/0", UNUSED, []]);
-  // The node loses slot 119, and then gets no further.
-  cluster.isLost = (_src, _dest, { key }) => key === "words/120";
+  for (const slot of [125, 127]) store(cluster, slot, ["n9/0", UNUSED, []]);
+  // The node loses slot 125, and then gets no further.
+  cluster.isLost = (_src, _dest, { key }) => key === "words/126";
   cluster.submit("n0", say({ word: "b" }).body);
   await cluster.pass(100);
   const calls = cluster.sent.filter(({ line }) => line.includes('"help"'));
   assert.deepEqual(calls.map(({ body }) => body.key), [
-    "words/124",
-    "words/136",
+    "words/127",
+    "words/129",
   ]);
 });
 
