@@ -61,6 +61,7 @@ const SCRIPTS = [
   "dev/tools/reference/{overtaking,record}.ts",
   "dev/tools/mutation/{main,test_process}.ts",
   "workbench/cli/tests/matrix/command_process.ts",
+  "tests/support/steady_cost.ts",
   "workbench/lab/site/main.ts",
 ];
 

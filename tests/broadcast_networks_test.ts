@@ -1,8 +1,16 @@
 /** Tests each guarantee in the header of broadcast.ts on networks drawn from seeds. */
 import assert from "node:assert/strict";
+import { type Body } from "@glomers/maelstrom";
 import broadcast from "../broadcast.ts";
 import { type Cluster } from "./support/cluster.ts";
-import { burst, type Network, onDrawnNetworks } from "./support/networks.ts";
+import {
+  assertBounds,
+  burst,
+  type Network,
+  onDrawnNetworks,
+  startLoad,
+  timeUntil,
+} from "./support/networks.ts";
 import { listed } from "./support/sizes.ts";
 
 /** Flags that select each way in which values travel. */
@@ -48,18 +56,17 @@ class Clients {
     }
   }
 
-  /** Describes two nodes that can reach each other but differ, if there are any. */
-  async findDifference(network: Network): Promise<string | undefined> {
+  /** Checks whether the nodes that can reach each other have the same values. */
+  async agree(network: Network): Promise<boolean> {
     const { ids } = this.cluster;
     const reads = await Promise.all(ids.map((id) => this.read(id)));
     for (const [index, id] of ids.entries()) {
       for (const peer of network.reachableFrom(id)) {
         if (!network.reachableFrom(peer).includes(id)) continue;
-        const { size } = reads[index].difference(reads[ids.indexOf(peer)]);
-        if (size > 0) return `${peer} lacks ${size} values of ${id}.`;
+        if (!reads[index].isSubsetOf(reads[ids.indexOf(peer)])) return false;
       }
     }
-    return undefined;
+    return true;
   }
 }
 
@@ -104,8 +111,9 @@ Deno.test("broadcast: every acknowledged value reaches every node and appears on
 // Guarantee: Partitions
 Deno.test("broadcast: during a partition, values spread among the nodes that can reach each other", async () => {
   for (const args of MODES) {
-    const options = { seeds: { quick: 4, full: 100 }, args };
-    await onDrawnNetworks(broadcast, options, async (cluster, network) => {
+    const limits = { "time per link": TIME_PER_HOP };
+    const options = { seeds: { quick: 4, full: 100 }, args, limits };
+    await assertBounds(broadcast, options, async (cluster, network) => {
       const { ids, random } = cluster;
       const clients = new Clients(cluster);
       await clients.sendBurst();
@@ -117,14 +125,8 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
         if (random.float() < 0.2) await cluster.restart([random.pick(ids)]);
       }
       cluster.fault = {};
-      const deadline = cluster.now() + TIME_PER_HOP * (ids.length - 1);
-      for (
-        let difference;
-        (difference = await clients.findDifference(network));
-      ) {
-        assert.ok(cluster.now() < deadline, difference);
-        await cluster.pass(4000);
-      }
+      const time = await timeUntil(cluster, 1000, () => clients.agree(network));
+      return { "time per link": time / (ids.length - 1) };
     });
   }
 });
@@ -165,5 +167,106 @@ Deno.test("broadcast: with --durable, an acknowledged value survives even if all
     }
     await cluster.recover();
     await clients.assertEverywhere(clients.acknowledged);
+  });
+});
+
+const broadcastOf = (message: unknown): Body => ({
+  type: "broadcast",
+  message,
+});
+
+/** Lists the nodes other than n0 that have acted as root. */
+function replacementRoots({ sent }: Cluster): Set<string> {
+  const batches = sent.filter(({ body }) => body.type === "batch" && body.have);
+  return new Set(batches.map(({ src }) => src)).difference(new Set(["n0"]));
+}
+
+Deno.test("broadcast: without faults, no follower takes over as root", async () => {
+  for (const args of MODES.slice(0, 3)) {
+    const seeds = { quick: 1, full: 20 };
+    const options = { seeds, args, limits: { takeovers: 0 } };
+    await assertBounds(broadcast, options, async (cluster) => {
+      const stop = startLoad(cluster, broadcastOf);
+      await cluster.pass(cluster.random.integer(500));
+      stop();
+      await cluster.pass(60_000);
+      return { takeovers: replacementRoots(cluster).size };
+    });
+  }
+});
+
+Deno.test("broadcast: a follower takes over within 1.35 s of the last batch of a dead root", async () => {
+  const options = { seeds: { quick: 2, full: 40 }, limits: { silence: 1350 } };
+  await assertBounds(broadcast, options, async (cluster, network) => {
+    const lastBatchAt = new Map<string, number>();
+    let silence: number | undefined;
+    cluster.isLost = (src, dest, { type }) => {
+      if (type !== "batch") return false;
+      const now = cluster.now();
+      if (src === "n0") lastBatchAt.set(dest, now + network.latency(src, dest));
+      else silence ??= now - (lastBatchAt.get(src) ?? 0);
+      return false;
+    };
+    if (cluster.random.pick([true, false])) startLoad(cluster, broadcastOf);
+    await cluster.pass(700 + cluster.random.integer(1000));
+    cluster.kill("n0");
+    await timeUntil(cluster, 100, () => silence !== undefined);
+    return { silence: silence ?? Infinity };
+  });
+});
+
+Deno.test("broadcast: without faults, a value waits at most --max-wait under any load", async () => {
+  for (const maxWait of listed({ quick: [115], all: [0, 115, 600, 1300] })) {
+    const seeds = { quick: 2, full: 20 };
+    const args = [`--max-wait=${maxWait}`];
+    const options = { seeds, args, limits: { wait: maxWait } };
+    await assertBounds(broadcast, options, async (cluster, network) => {
+      const { ids, random } = cluster;
+      const [sender, receiver] = [random.pick(ids), random.pick(ids)];
+      await cluster.pass(random.integer(2000));
+      if (random.pick([true, true, false])) startLoad(cluster, broadcastOf);
+      await cluster.pass(random.integer(700));
+      const path = maxWait === 0
+        ? [sender, receiver]
+        : [sender, "n0", receiver];
+      const hops = path.slice(1).map((dest, i) =>
+        dest === path[i] ? 0 : network.latency(path[i], dest)
+      );
+      const latency = hops.reduce((a, b) => a + b);
+      const start = cluster.now();
+      let arrival = sender === receiver ? start : Infinity;
+      cluster.isLost = (src, dest, body) => {
+        if (dest === receiver && JSON.stringify(body).includes("marked")) {
+          const time = cluster.now() + network.latency(src, dest);
+          arrival = Math.min(arrival, time);
+        }
+        return false;
+      };
+      await cluster.request(sender, broadcastOf("marked"));
+      await timeUntil(cluster, 50, () => arrival < Infinity);
+      return { wait: arrival - start - latency };
+    });
+  }
+});
+
+Deno.test("broadcast: with --durable, a restarted node has all values again within two seconds", async () => {
+  const seeds = { quick: 1, full: 40 };
+  const options = { seeds, args: ["--durable"], limits: { time: 2000 } };
+  await assertBounds(broadcast, options, async (cluster) => {
+    const { ids, random } = cluster;
+    const clients = new Clients(cluster);
+    for (let left = 1 + random.integer(3); left > 0; left--) {
+      await clients.sendBurst();
+    }
+    const victim = random.pick(ids);
+    cluster.kill(victim);
+    await cluster.pass(random.pick([0, random.integer(5000)]));
+    if (random.pick([true, false])) {
+      startLoad(cluster, (step) => broadcastOf(-1 - step), [10, 100]);
+    }
+    cluster.start(victim);
+    const expected = new Set(clients.acknowledged);
+    const hasAll = async () => expected.isSubsetOf(await clients.read(victim));
+    return { time: await timeUntil(cluster, 50, hasAll) };
   });
 });

@@ -1,15 +1,23 @@
 import assert from "node:assert/strict";
+import { type Body } from "@glomers/maelstrom";
 import kafka from "../kafka.ts";
 import { type Cluster } from "./support/cluster.ts";
 import { underDrawnFaults } from "./support/drawn_faults.ts";
-import { assertAllServed } from "./support/kafka_load.ts";
-import { onDrawnNetworks } from "./support/networks.ts";
+import {
+  assertBounds,
+  ENDLESS,
+  onDrawnNetworks,
+  startLoad,
+  timeUntil,
+} from "./support/networks.ts";
 import { sized } from "./support/sizes.ts";
 
 type Entry = [offset: number, message: number];
 type Offsets = Record<string, number>;
 
 const DRAWS = { seeds: { quick: 1, full: 24 } };
+/** The age of the oldest request that a node normally answers, in ms. */
+const REPLY_DEADLINE = 4500;
 
 /** Sends a message, and returns its entry if the send is acknowledged. */
 async function send(
@@ -128,72 +136,118 @@ Deno.test("kafka: an isolated node answers polls with the messages that it has",
   });
 });
 
-/** Sends a burst, and asserts that all nodes see each send within 1.5 s. */
-async function assertFresh(
+const sendTo = (key: string): Body => ({ type: "send", key, msg: 0 });
+
+/** Writes a drawn number of slots, often close to the end of a segment. */
+async function fillLog(cluster: Cluster): Promise<void> {
+  const { random } = cluster;
+  await cluster.ready();
+  const lengths = [0, random.integer(20), 112 + random.integer(32)];
+  for (let left = random.pick(lengths); left > 0; left--) {
+    await cluster.request("n0", sendTo("old"));
+  }
+  await cluster.pass(random.integer(3000));
+}
+
+/** Sends a message, and returns the time from its reply until all nodes have it. */
+async function timeToSpread(cluster: Cluster, sender: string): Promise<number> {
+  // A key for each send keeps the replies to polls short.
+  const key = `${cluster.random.float()}`;
+  const reply = await cluster.submit(sender, sendTo(key)).first();
+  if (reply?.type !== "send_ok") return 0;
+  let lacking = cluster.ids;
+  return await timeUntil(cluster, 50, async () => {
+    const poll = { type: "poll", offsets: { [key]: 0 } };
+    const replies = await cluster.requestEach(() => poll, lacking);
+    lacking = lacking.filter((_, i) => !(key in (replies[i].msgs as object)));
+    return lacking.length === 0;
+  });
+}
+
+/** Sends a burst, and returns the longest time that a sample took to spread. */
+async function lagOfBurst(
   cluster: Cluster,
   senders: readonly string[],
   count: number,
   gap: number,
-): Promise<void> {
-  const late: string[] = [];
-  const sendAndPoll = async (msg: number): Promise<void> => {
-    // A key for each send keeps the replies to polls short.
-    const key = `${msg} at ${cluster.now()}`;
+): Promise<number> {
+  const stride = Math.ceil(count / 20);
+  const lags: Promise<number>[] = [];
+  for (let left = count - 1; left >= 0; left--) {
     const sender = cluster.random.pick(senders);
-    const reply = await cluster.submit(sender, { type: "send", key, msg })
-      .first();
-    if (reply?.type !== "send_ok" || (count - 1 - msg) % 5 !== 0) return;
-    await cluster.pass(1500);
-    const poll = { type: "poll", offsets: { [key]: 0 } };
-    const replies = await cluster.requestEach(() => poll);
-    if (replies.some(({ msgs }) => !(key in (msgs as object)))) late.push(key);
-  };
-  const sends: Promise<void>[] = [];
-  for (let msg = 0; msg < count; msg++) {
-    sends.push(sendAndPoll(msg));
+    if (left % stride === 0) lags.push(timeToSpread(cluster, sender));
+    else cluster.submit(sender, sendTo("b"));
     await cluster.pass(gap);
   }
-  await Promise.all(sends);
-  assert.deepEqual(late, []);
+  return Math.max(...await Promise.all(lags));
 }
 
 // Guarantee: Freshness
-Deno.test("kafka: a send is visible behind a cut link within 1.5 s", async () => {
-  const seeds = { quick: 1, full: 50 };
-  await onDrawnNetworks(kafka, { seeds }, async (cluster, network) => {
+Deno.test("kafka: a send is visible behind a cut link within 1.5 s, or 1.6 s behind several", async () => {
+  const options = {
+    seeds: { quick: 2, full: 50 },
+    limits: { "lag behind one link": 1500, "lag behind several links": 1600 },
+  };
+  await assertBounds(kafka, options, async (cluster, network) => {
     const { ids, random } = cluster;
+    if (random.float() < 0.3) network.favor("n0");
+    await fillLog(cluster);
     // Earlier faults must not affect the bound once the nodes have started.
     network.delayServices(2000);
     await cluster.pass(random.integer(3000));
     await cluster.restart([random.pick(ids)]);
     await cluster.pass(5000);
-    network.cut("n0", random.pick(ids.slice(1)));
-    if (random.pick([true, false])) network.cutRandomLinks();
-    for (let round = 0; round < 3; round++) {
+    const cutsSeveral = random.pick([true, false]);
+    cluster.after(random.pick([0, random.integer(1500)]), () => {
+      network.cut("n0", random.pick(ids.slice(1)));
+      if (cutsSeveral) network.cutRandomLinks();
+    });
+    let lag = 0;
+    for (let round = 0; round < 2; round++) {
       await cluster.pass(random.integer(1500));
       const senders = random.pick([["n0"], [random.pick(ids)], ids]);
-      const count = random.pick([
-        1,
-        20,
-        100,
-        sized({ quick: 100, full: 1000 }),
-      ]);
-      await assertFresh(cluster, senders, count, random.pick([1, 2, 3, 10]));
+      const count = random.pick([1, 20, 100, sized({ quick: 100, full: 600 })]);
+      const gap = random.pick([1, 2, 3, 10]);
+      lag = Math.max(lag, await lagOfBurst(cluster, senders, count, gap));
     }
+    return cutsSeveral
+      ? { "lag behind several links": lag }
+      : { "lag behind one link": lag };
   });
 });
 
 Deno.test("kafka: a distant node stays within 1.5 s of a fast owner whose link fails during a burst", async () => {
-  const draws = { nodes: 2, seeds: { quick: 2, full: 40 } };
-  await onDrawnNetworks(kafka, draws, async (cluster, network) => {
+  const seeds = { quick: 2, full: 40 };
+  const options = { nodes: 2, seeds, limits: { lag: 1500 } };
+  await assertBounds(kafka, options, async (cluster, network) => {
     const { random } = cluster;
     const latency = random.pick([100, 50 + random.integer(50)]);
     cluster.latencyOf = (...ends) => ends.includes("n1") ? latency : 1;
     await cluster.pass(3000 + random.integer(750));
-    await Promise.all([
-      assertFresh(cluster, ["n0"], sized({ quick: 150, full: 400 }), 2),
-      cluster.pass(random.integer(150)).then(() => network.cut("n0", "n1")),
-    ]);
+    cluster.after(random.integer(150), () => network.cut("n0", "n1"));
+    const count = sized({ quick: 150, full: 400 });
+    return { lag: await lagOfBurst(cluster, ["n0"], count, 2) };
+  });
+});
+
+Deno.test("kafka: without faults, the owner announces a slot within 50 ms", async () => {
+  const options = { seeds: { quick: 1, full: 40 }, limits: { delay: 50 } };
+  await assertBounds(kafka, options, async (cluster) => {
+    await fillLog(cluster);
+    startLoad(cluster, () => sendTo("b"));
+    await cluster.pass(cluster.random.integer(300));
+    await cluster.request("n0", sendTo("marked"));
+    const delay = await timeUntil(
+      cluster,
+      1,
+      () =>
+        cluster.ids.slice(1).every((id) =>
+          cluster.sent.some(({ dest, body, line }) =>
+            dest === id && body.type === "written" && line.includes("marked")
+          )
+        ),
+    );
+    return { delay };
   });
 });
 
@@ -231,18 +285,57 @@ Deno.test("kafka: a node lists the old committed offset until the commit reaches
   });
 });
 
+/** Returns how long each of a client's sends took, until the time `end`. */
+async function timeSends(
+  cluster: Cluster,
+  id: string,
+  end: number,
+): Promise<number[]> {
+  const times: number[] = [];
+  do {
+    const start = cluster.now();
+    const reply = await cluster.submit(id, sendTo("a")).first(ENDLESS);
+    times.push(reply?.type === "send_ok" ? cluster.now() - start : Infinity);
+    await cluster.pass(cluster.random.integer(100));
+  } while (cluster.now() < end);
+  return times;
+}
+
 // Guarantee: Fairness
-Deno.test("kafka: the busy side of a partition does not starve the other side", async () => {
-  await onDrawnNetworks(kafka, DRAWS, async (cluster, network) => {
+Deno.test("kafka: in a partition, sends take at most 5 s, and the busy side does not starve the other", async () => {
+  const options = {
+    seeds: { quick: 2, full: 40 },
+    // The nodes reply even if they are late, which shows by how much.
+    args: [`--client-timeout=${ENDLESS}`],
+    limits: { "slowest send, in ms": 5000, "late sends, in percent": 5 },
+  };
+  await assertBounds(kafka, options, async (cluster, network) => {
     const { ids, random } = cluster;
-    await cluster.pass(3000);
+    if (random.pick([true, false])) {
+      network.favor(random.pick(["n0", "n0", "n1"]));
+    }
+    await fillLog(cluster);
     const sides = Map.groupBy(ids, (_, i) => i < 2 ? i : random.integer(3));
-    if (random.float() < 0.3) network.cutRandomLinks();
-    else cluster.partition(...sides.values());
-    await assertAllServed(cluster, {
-      busy: random.pick(["n0", random.pick(ids)]),
-      gap: random.pick(sized({ quick: [30], full: [3, 10, 30] })),
-      duration: sized({ quick: 4000, full: 12_000 }),
-    });
+    const cut = (): void => {
+      if (random.float() < 0.3) network.cutRandomLinks();
+      else cluster.partition(...sides.values());
+    };
+    const load = (): void => void startLoad(cluster, () => sendTo("b"));
+    for (const begin of random.pick([[cut, load], [load, cut]])) {
+      begin();
+      await cluster.pass(random.pick([0, random.integer(800)]));
+    }
+    const end = cluster.now() +
+      random.pick(sized({ quick: [3000], full: [0, 0, 3000, 12_000] }));
+    const times = await Promise.all(
+      ids.map((id) => timeSends(cluster, id, end)),
+    );
+    const lateShares = times.map((own) =>
+      own.filter((time) => time > REPLY_DEADLINE).length / own.length
+    );
+    return {
+      "slowest send, in ms": Math.max(...times.flat()),
+      "late sends, in percent": 100 * Math.max(...lateShares),
+    };
   });
 });

@@ -2,7 +2,13 @@
 import assert from "node:assert/strict";
 import txn from "../txn.ts";
 import { type Cluster } from "./support/cluster.ts";
-import { burst, type Network, onDrawnNetworks } from "./support/networks.ts";
+import {
+  assertBounds,
+  burst,
+  type Network,
+  onDrawnNetworks,
+  startLoad,
+} from "./support/networks.ts";
 
 /** The time after which a starting node serves in any case, in ms. */
 const CLOCK_TIMEOUT = 9000;
@@ -209,5 +215,40 @@ Deno.test("txn: an isolated node starts after nine seconds, with a warning", asy
     assert.ok(time >= CLOCK_TIMEOUT);
     assert.match(cluster.log.join("\n"), /override/);
     for (const id of cluster.ids) await transact(cluster, id, [], [id, 1]);
+  });
+});
+
+Deno.test("txn: a restarted node serves within the documented time, whoever is silent", async () => {
+  /** The longest round trip on a drawn network, in ms. */
+  const roundTrip = 200;
+  const limits = {
+    "start": roundTrip,
+    "start without a peer": 1000,
+    "start without lin-tso": 500 + 3 * roundTrip,
+    "start without both": CLOCK_TIMEOUT,
+  };
+  const options = { seeds: { quick: 3, full: 60 }, limits };
+  await assertBounds(txn, options, async (cluster, network) => {
+    const { ids, random } = cluster;
+    await cluster.ready();
+    const stop = startLoad(
+      cluster,
+      (key) => ({ type: "txn", txn: [["w", key, 1]] }),
+    );
+    await cluster.pass(random.integer(500));
+    if (random.pick([true, false])) stop();
+    const victim = random.pick(ids);
+    const peer = random.pick(ids.filter((id) => id !== victim));
+    const [figure, ...silent] = random.pick([
+      ["start"],
+      ["start without a peer", peer],
+      ["start without lin-tso", "lin-tso"],
+      ["start without both", peer, "lin-tso"],
+    ]);
+    for (const id of silent) cutEitherWay(cluster, network, [victim, id]);
+    cluster.after(1200, stop);
+    const start = cluster.now();
+    await cluster.start(victim).first(2 * CLOCK_TIMEOUT);
+    return { [figure]: cluster.now() - start };
   });
 });
