@@ -236,7 +236,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     // small and grows with the log.
     for (let lead = 1;; lead *= 2) {
       const growth = this.#next - start;
-      let slot = Math.max(this.#next, this.#unproposed) + growth + lead;
+      let slot = Math.max(this.#next, this.#unproposed) +
+        Math.max(growth, lead);
       // The writer of a segment's first slot has to save earlier segments.
       if (slot % SEGMENT_SLOTS === 0) slot++;
       if (await this.#slots.writeIfEmpty(slot, ["", entry])) return;
