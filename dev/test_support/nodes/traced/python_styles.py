@@ -65,6 +65,13 @@ def polling():
                 answer(stdin.readline())
 
 
+def timed_polling():
+    with open(0, "rb", buffering=0) as stdin:
+        while time.monotonic() >= 0:
+            if select.select([stdin], [], [], 0)[0]:
+                answer(stdin.readline())
+
+
 def threads():
     lines = queue.SimpleQueue()
 

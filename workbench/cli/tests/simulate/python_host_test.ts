@@ -61,7 +61,15 @@ Deno.test(
     await using pool = openPool();
     await using other = openPool();
     for (
-      const style of ["loop", "polling", "threads", "pool", "pipes", "executor"]
+      const style of [
+        "loop",
+        "polling",
+        "timed_polling",
+        "threads",
+        "pool",
+        "pipes",
+        "executor",
+      ]
     ) {
       await t.step(
         `the style "${style}" repeats under kills and pauses`,

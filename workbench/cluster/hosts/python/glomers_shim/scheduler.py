@@ -90,7 +90,8 @@ class Scheduler:
 
     def read_clock(self) -> int:
         if self.now - self._step_start > _MAX_LEAD:
-            self.wait(never, _MAX_LEAD / SECOND)
+            # The program did not choose to wait, so its polls keep counting.
+            self._suspend(never, self.now + _MAX_LEAD)
         self.now += _READ_COST
         return self.now
 
