@@ -8,7 +8,11 @@ import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { DenoGraph } from "@glomers/bundles";
 import { statIfExists } from "@glomers/common/files";
-import { findChangedCopy, type LibraryCopy } from "./library_copy.ts";
+import {
+  findChangedCopy,
+  type LibraryCopy,
+  originalOf,
+} from "./library_copy.ts";
 
 /** An import that a project's configuration redirects. */
 interface Alias {
@@ -70,6 +74,7 @@ export async function findDependencies(
     aliases.push(...modules.flatMap((module) => aliasesOf(module, copy)));
   }
   const modules = graphs.flat();
+  aliases.unshift(...aliasesOfCopies(modules, aliases, library));
   // A module that is missing or malformed has no `local` path. It is listed
   // anyway, so that the worker reports its error and not a denied access.
   const files = modules.flatMap((module) => module.local ?? pathsOf([module]));
@@ -203,6 +208,34 @@ async function denoInfo(args: readonly string[], cwd?: string): Promise<Info> {
     stderr: "null",
   }).output();
   return JSON.parse(new TextDecoder().decode(stdout) || "{}");
+}
+
+/** Redirects the imports of unchanged copies to the simulator's library. */
+function aliasesOfCopies(
+  modules: readonly ModuleInfo[],
+  aliases: readonly Alias[],
+  library: string,
+): Alias[] {
+  const imports = modules.flatMap((
+    { specifier: importer, dependencies = [] },
+  ) =>
+    dependencies.map(({ specifier, code }) => ({
+      importer,
+      specifier,
+      url: code?.specifier,
+    }))
+  );
+  const byUrl = Map.groupBy([...aliases, ...imports], ({ url }) => url);
+  return [...byUrl].flatMap(([url, group]) => {
+    if (!url?.startsWith("file:")) return [];
+    const file = fileURLToPath(url);
+    const original = originalOf(file, library);
+    if (original === file) return [];
+    return group.map((each) => ({
+      ...each,
+      url: pathToFileURL(original).href,
+    }));
+  });
 }
 
 function aliasesOf(module: ModuleInfo, copy?: LibraryCopy): Alias[] {

@@ -1,12 +1,12 @@
 /**
- * Finds a program's own copy of the node library, if it differs from the
- * simulator's. An identical copy needs no special treatment, and the simulator's
- * `Node` is faster, because all nodes share its optimized code.
+ * Compares a program's own copy of the node library with the simulator's. The
+ * simulator's library replaces an identical copy, which each worker would
+ * otherwise compile, and each node evaluate.
  *
  * @module
  */
 import { readFileSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { warn } from "@glomers/terminal";
 
 /** A copy of the library that was edited or comes from another release. */
@@ -25,7 +25,33 @@ const RUNTIME_INTERFACE = /^export interface Runtime\b.*\bsetTimer\b/ms;
 /** Shows that `Node` is in a subfolder. Older libraries have it at the top. */
 const IMPORT_FROM_SIBLING = /\bfrom ["']\.\.\/protocol\//;
 
+const ENTRY = "maelstrom.ts";
+const RELATIVE_IMPORT = /(?<=\bfrom ")\.[^"]+(?=";$)/gm;
+
 /**
+ * Returns the simulator's `maelstrom.ts` if a file and all that it imports are a
+ * copy of it. Otherwise, returns the file.
+ *
+ * @param original the simulator's library, with a trailing separator
+ */
+export function originalOf(file: string, original: string): string {
+  if (basename(file) !== ENTRY || file.startsWith(original)) return file;
+  const names = new Set([ENTRY]);
+  for (const name of names) {
+    const expected = textOf(join(original, name));
+    if (!expected || textOf(join(dirname(file), name)) !== expected) {
+      return file;
+    }
+    for (const path of expected.match(RELATIVE_IMPORT) ?? []) {
+      names.add(join(dirname(name), path));
+    }
+  }
+  return join(original, ENTRY);
+}
+
+/**
+ * Returns the copy that a program uses, if it differs from the original.
+ *
  * @param files the absolute paths of all modules that a program imports
  * @param original the simulator's library, with a trailing separator
  */

@@ -13,7 +13,8 @@ import {
   modulesBelow,
 } from "@glomers/test-support/system";
 import { findDependencies } from "../../pool/dependencies.ts";
-import { findChangedCopy } from "../../pool/library_copy.ts";
+import { loadFile } from "../../in_process/load_file.ts";
+import { findChangedCopy, originalOf } from "../../pool/library_copy.ts";
 import { loadProgramFile } from "../../program/program_file.ts";
 
 type Files = Record<string, string>;
@@ -110,6 +111,49 @@ Deno.test("library copy: an edit is found in any file of a renamed folder", () =
     assert.deepEqual(changesIn(copyWith({ [name]: ";" })), [name]);
   }
 });
+
+Deno.test("library copy: only a copy without any edit stands for the original", () => {
+  const original = `${INSTALLATION}lib/`;
+  for (
+    const name of [
+      "",
+      "maelstrom.ts",
+      "rpc/silent_services.ts",
+      "process/file_lock.ts",
+    ]
+  ) {
+    using folder = folderWith(copyWith({ [name]: ";" }, "\r\n"));
+    const entry = `${folder.path}/helper/maelstrom.ts`;
+    assert.equal(
+      originalOf(entry, original),
+      name ? entry : `${original}maelstrom.ts`,
+    );
+  }
+});
+
+Deno.test(
+  "library copy: neither a worker nor a test compiles an unchanged copy",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      ...copyWith({}),
+      "main.ts": `import "./helper/maelstrom.ts";\n${ECHO}`,
+    });
+    const main = `${folder.path}/main.ts`;
+    const { aliases } = await findDependencies(
+      [main],
+      `${INSTALLATION}deno.json`,
+    );
+    const programs = [
+      await loadProgramFile(main, undefined, { aliases }),
+      await loadFile(main),
+    ];
+    for (const program of programs) {
+      const { files } = await program.withVariables!();
+      assert.equal(files?.size, 1);
+    }
+  },
+);
 
 Deno.test("library copy: an unrelated class named Node is not a library", () => {
   assert.equal(
