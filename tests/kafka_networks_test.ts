@@ -191,10 +191,9 @@ Deno.test("kafka: a send is visible behind a cut link within 1.5 s, or 1.6 s beh
   await assertBounds(kafka, options, async (cluster, network) => {
     const { ids, random } = cluster;
     if (random.float() < 0.3) network.favor("n0");
-    await fillLog(cluster);
-    // Earlier faults must not affect the bound once the nodes have started.
+    // Faults during the start must not affect the bound afterward.
     network.delayServices(2000);
-    await cluster.pass(random.integer(3000));
+    await fillLog(cluster);
     await cluster.restart([random.pick(ids)]);
     await cluster.pass(5000);
     const cutsSeveral = random.pick([true, false]);

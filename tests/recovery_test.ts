@@ -36,6 +36,7 @@ async function timeToServe(
   while (cluster.now() < start + 30_000) {
     const reply = await cluster.submit(id, update).first();
     if (reply?.type === `${update.type}_ok`) break;
+    await cluster.pass(10); // A node whose queue is full refuses at once.
   }
   return cluster.now() - start;
 }
