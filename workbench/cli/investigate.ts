@@ -29,6 +29,7 @@ import {
   type PoolOpener,
   replayIntoStore,
   type StoredReplay,
+  type WarmWorkers,
 } from "./store_failure.ts";
 import { row } from "./terminal/summary.ts";
 
@@ -52,6 +53,8 @@ export interface Means
   /** The number of runs, unless the user has set one. */
   readonly defaultRuns?: number;
   readonly pool: SeedRunner;
+  /** The workers that may store the failure as it was found. */
+  readonly warm?: WarmWorkers;
   readonly openPool: PoolOpener;
   /** Whether to print the command that replays the run before it is shrunk. */
   readonly isDetailed: boolean;
@@ -79,8 +82,13 @@ export async function secureFailure(
   const original = replayable(found);
   const [finding] = found.verdict.findings;
   inform(finding ? `${occasion}: ${plain(finding.headline)}` : `${occasion}.`);
-  const variables = isReducible(found, options) ? UNRECORDED : undefined;
-  const first = await replayIntoStore({ ...original, variables }, openPool);
+  const first = isReducible(found, options)
+    ? await replayIntoStore(
+      { ...original, variables: UNRECORDED },
+      openPool,
+      means.warm,
+    )
+    : await replayIntoStore({ ...original, variables: undefined }, openPool);
   const folder = first.result?.storePath;
   if (folder && !means.isDetailed) {
     inform(`The full run is stored in ${relative("", folder)}`);

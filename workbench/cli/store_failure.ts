@@ -10,7 +10,11 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import { type SeedRunner, type Verdict } from "@glomers/search";
 import type { ExplainedFailure } from "@glomers/search/explain";
-import { type SeedPoolOptions, unknownAtLimit } from "@glomers/search/pool";
+import {
+  type SeedPool,
+  type SeedPoolOptions,
+  unknownAtLimit,
+} from "@glomers/search/pool";
 import { Store } from "@glomers/store";
 import { stringifyExplanation } from "@glomers/store/explanation";
 import { adviseSaving } from "./terminal/script_advice.ts";
@@ -22,6 +26,14 @@ const SCRIPT_FILE = "faults.jsonl";
 export type PoolOpener = (
   overrides?: Partial<SeedPoolOptions>,
 ) => SeedRunner & AsyncDisposable;
+
+/** The workers of a search, and the one new folder to which they may write. */
+export interface WarmWorkers {
+  readonly pool: SeedPool;
+  readonly storePath: string;
+  /** The signal that closes the pool. */
+  readonly signal: AbortSignal;
+}
 
 /** The replay of a failure. */
 export interface StoredReplay {
@@ -37,25 +49,39 @@ export interface StoredReplay {
 /**
  * Replays a failure in a fresh worker, and stores it with its fault script. An
  * interruption does not stop the replay, because the failure would be lost.
+ *
+ * @param warm the workers to use instead if one is idle. A later replay in a
+ * fresh worker must then confirm the failure.
  */
 export async function replayIntoStore(
   failure: ExplainedFailure,
   openPool: PoolOpener,
+  warm?: WarmWorkers,
 ): Promise<StoredReplay> {
   // An aborted run would exceed its limit again.
   if (failure.verdict.isAborted) {
     return { run: failure.run, verdict: failure.verdict };
   }
-  const store = Store.make((await loadWorkload(failure.run.workload)).name);
+  const { name } = await loadWorkload(failure.run.workload);
+  const idle = warm?.pool.hasIdleWorker ? warm : undefined;
+  const store = Store.make(name, idle?.storePath);
   const { run, advice } = saveScript(failure.run, store);
-  await using pool = openPool({
-    size: 1,
-    storePath: store.path || undefined,
-    signal: undefined,
-  });
-  const { result, ...verdict } = await unknownAtLimit(
-    pool.run({ run, storePath: store.path, variables: failure.variables }),
-  );
+  const job = { run, storePath: store.path, variables: failure.variables };
+  const inFreshWorker = async (): Promise<Verdict> => {
+    await using pool = openPool({
+      size: 1,
+      storePath: store.path || undefined,
+      signal: undefined,
+    });
+    return await pool.run(job);
+  };
+  const replay = idle === undefined
+    ? inFreshWorker()
+    : idle.pool.run(job).catch((error) => {
+      if (!idle.signal.aborted) throw error;
+      return inFreshWorker();
+    });
+  const { result, ...verdict } = await unknownAtLimit(replay);
   const { valid, kinds: [kind] } = failure.verdict;
   const isSame = verdict.valid === valid &&
     (kind === undefined || verdict.kinds.includes(kind));

@@ -35,12 +35,14 @@ const WINDOW_GROWTH = 1 / 8;
  * @param ahead the maximum number of jobs that are started but not yet yielded
  * @param initial that number at first. It grows gradually, so that a caller who
  * stops at an early verdict wastes few runs.
+ * @param runsAlone resolves to whether to yield a verdict before the next job starts
  */
 export async function* inOrder<J extends SeedJob>(
   jobs: Iterable<J>,
   run: (job: J) => Promise<Verdict>,
   ahead: number,
   initial: number = ahead,
+  runsAlone?: (verdict: Promise<Verdict>) => Promise<boolean>,
 ): AsyncGenerator<[job: J, verdict: Verdict]> {
   const begun: [J, Promise<Verdict>][] = [];
   const yieldFirst = async (): Promise<[J, Verdict]> => {
@@ -54,7 +56,8 @@ export async function* inOrder<J extends SeedJob>(
     const verdict = run(job);
     verdict.catch(() => {}); // yieldFirst rethrows the error later
     begun.push([job, verdict]);
-    if (begun.length < Math.floor(window)) continue;
+    const isAlone = runsAlone && begun.length === 1 && await runsAlone(verdict);
+    if (!isAlone && begun.length < Math.floor(window)) continue;
     yield await yieldFirst();
     window = Math.min(ahead, window + WINDOW_GROWTH);
   }

@@ -116,13 +116,17 @@ export class Store {
     this.#journal = this.file("journal.jsonl");
   }
 
+  /** Returns the path of a new run's folder, without creating it. */
+  static newPath(workload: string): string {
+    return `${storeFolder()}/${workload}/${newEntryName()}`;
+  }
+
   /**
    * Creates a folder for a run and points `store/current` to it. The run is
    * marked as in progress until its results are written or the process exits.
    */
-  static make(workload: string): Store {
+  static make(workload: string, path: string = Store.newPath(workload)): Store {
     const store = storeFolder();
-    const path = `${store}/${workload}/${newEntryName()}`;
     try {
       if (!exists(store)) makeStoreFolder();
       else {

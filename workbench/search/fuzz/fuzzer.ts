@@ -39,6 +39,25 @@ const LIVENESS_RUN = 5;
 const RUNS_AHEAD = 4;
 
 /**
+ * The number of first runs that one worker performs alone. Most shallow bugs
+ * appear in them, sooner than a second worker could start and warm up.
+ */
+const SOLO_RUNS = 5;
+/** The time after which the other workers join a slow program anyway, in ms. */
+const SOLO_TIME = 2000;
+
+/** Resolves to whether a run ends, in any way, within some milliseconds. */
+function endsWithin(verdict: Promise<Verdict>, ms: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), ms);
+    Promise.allSettled([verdict]).then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
+}
+
+/**
  * Returns whether a verdict shows a bug, as opposed to a run that was too long.
  */
 export const isFailure = ({ valid, wasTooLong }: Verdict): boolean =>
@@ -83,19 +102,29 @@ export async function* fuzz(
   const ahead = space.base.isExecutable
     ? 1 + RUNS_AHEAD * Math.max(0, runner.size - 1)
     : Math.max(1, RUNS_AHEAD * runner.size);
-  const run = (job: SeedJob) => runner.run(job);
+  const soloEnd = performance.now() + SOLO_TIME;
+  let soloRuns = runner.size > 1 ? SOLO_RUNS : 0;
+  const runsAlone = async (verdict: Promise<Verdict>): Promise<boolean> => {
+    const timeLeft = soloEnd - performance.now();
+    return soloRuns-- > 0 && timeLeft > 0 &&
+      await endsWithin(verdict, timeLeft);
+  };
+  const perform = (first: number, last: number) =>
+    inOrder(
+      jobs(first, last),
+      (job) => runner.run(job),
+      ahead,
+      ahead,
+      runsAlone,
+    );
   let number = 0;
-  for await (
-    const [job, verdict] of inOrder(jobs(1, measuringRuns), run, ahead)
-  ) {
+  for await (const [job, verdict] of perform(1, measuringRuns)) {
     timeScales.push(...verdict.adversary?.timeScales ?? []);
     yield { number: ++number, job, verdict };
   }
   if (number < measuringRuns) return;
   number = Math.max(number, skipTo - 1);
-  for await (
-    const [job, verdict] of inOrder(jobs(number + 1, Infinity), run, ahead)
-  ) {
+  for await (const [job, verdict] of perform(number + 1, Infinity)) {
     yield { number: ++number, job, verdict };
   }
 }

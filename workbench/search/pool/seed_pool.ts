@@ -75,6 +75,11 @@ export class SeedPool implements SeedRunner {
     return this.#hasTracedPython;
   }
 
+  /** Whether a job would begin at once, in a worker that has already started. */
+  get hasIdleWorker(): boolean {
+    return !this.#closed && this.#idle.length > 0;
+  }
+
   /** Starts some workers before the first job, while the program is built. */
   async warmUp(workers: number): Promise<void> {
     const setup = await this.#setup;

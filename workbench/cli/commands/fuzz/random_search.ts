@@ -21,6 +21,8 @@ import { SearchProgress } from "./search_progress.ts";
 import { announceFailure, type Shrink } from "./shrink_failure.ts";
 import { formatTotals } from "./summary_text.ts";
 import { countOf } from "@glomers/common";
+import { loadWorkload } from "@glomers/cluster/user-modules";
+import { Store } from "@glomers/store";
 
 /** The failed runs that have the same main anomaly. */
 interface FailureGroup {
@@ -33,9 +35,12 @@ interface FailureGroup {
 
 /** Runs the search, prints its result, and returns the exit code. */
 export async function searchRandomly(context: SearchContext): Promise<number> {
-  const { options } = context;
+  const { options, signal } = context;
   const files = readSavedFiles(options);
-  await using pool = context.openPool();
+  // A worker gets its permissions when it starts, so choose the folder now.
+  const { name } = await loadWorkload(options.space.base.workload);
+  const storePath = Store.newPath(name);
+  await using pool = context.openPool({ storePath });
   using progress = new SearchProgress(options);
   progress.inform(describeSearch(options, pool.size));
   const groups = new Map<string, FailureGroup>();
@@ -49,7 +54,14 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     else {
       const { seconds } = progress;
       progress.erase();
-      const shrink = await announceFailure(context, failed, seconds, pool);
+      const warm = groups.size === 0 ? { pool, storePath, signal } : undefined;
+      const shrink = await announceFailure(
+        context,
+        failed,
+        seconds,
+        pool,
+        warm,
+      );
       if (note !== undefined) progress.inform(`Note: ${note}`);
       groups.set(kind, { first: failed, seconds, shrink, count: 1 });
     }
@@ -57,7 +69,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   const coverage = await searchAtRandom(options, files, {
     pool,
     progress,
-    signal: context.signal,
+    signal,
     onFailure: addFailure,
   });
   const { totals, missingFaults, gap } = coverage;

@@ -24,6 +24,7 @@ import {
   type StoredFailure,
   storedFailure,
 } from "./report_failure.ts";
+import { type WarmWorkers } from "../../store_failure.ts";
 import { type SearchContext } from "./search_context.ts";
 import { type FailedRun, keepFailure } from "@glomers/search/random-search";
 
@@ -36,12 +37,14 @@ export type Shrink = () => Promise<
  * Stores and announces a failure.
  *
  * @param seconds the time at which the search found it
+ * @param warm the pool again, if the folder to which it may write is still unused
  */
 export async function announceFailure(
   context: SearchContext,
   failed: FailedRun,
   seconds: number,
   pool: SeedRunner,
+  warm?: WarmWorkers,
 ): Promise<Shrink> {
   const { number, job, verdict, savedAs } = failed;
   const { run, faultPlan } = job;
@@ -64,6 +67,7 @@ export async function announceFailure(
   const found = { run, verdict, fuzzed: { space, faultPlan } };
   const means = {
     pool,
+    warm,
     openPool,
     signal,
     limits: context.options,

@@ -241,19 +241,47 @@ const valid: Verdict = { ...abortedVerdict(""), valid: true };
 Deno.test("fuzzer: results are in the order of the runs, even if a later run ends first", async () => {
   const slow = Promise.withResolvers<Verdict>();
   const runner = scripted((number) => {
-    if (number === 3) return slow.promise;
-    if (number !== 5) return Promise.resolve(valid);
+    if (number === 6) return slow.promise;
+    if (number !== 8) return Promise.resolve(valid);
     afterPromiseJobs(() => slow.resolve(abortedVerdict("slow")));
     return Promise.resolve(abortedVerdict("fast"));
   });
   const results = await Array.fromAsync(
-    fuzz(spaceOf("-w echo"), runner, (number) => number <= 6),
+    fuzz(spaceOf("-w echo"), runner, (number) => number <= 9),
   );
   assert.deepEqual(
-    results.map(({ verdict }) => isFailure(verdict)),
+    results.slice(3).map(({ verdict }) => isFailure(verdict)),
     [false, false, true, false, true, false],
   );
 });
+
+Deno.test("fuzzer: the first quick runs use one worker, and later runs use all", async () => {
+  const started: number[] = [];
+  const runner = scripted((number) => {
+    started.push(number);
+    return Promise.resolve(valid);
+  });
+  for await (const { number } of fuzz(spaceOf("-w echo"), runner, () => true)) {
+    if (number <= 5) assert.equal(started.length, number);
+    else break;
+  }
+  assert.ok(started.length >= 5 + runner.size);
+});
+
+Deno.test(
+  "fuzzer: other workers join a first run that is slow",
+  needs("slow"),
+  async () => {
+    const second = Promise.withResolvers<Verdict>();
+    // The search would never end if the second run waited for the first.
+    const runner = scripted((number) => {
+      if (number === 2) second.resolve(valid);
+      return second.promise;
+    });
+    const results = fuzz(spaceOf("-w echo"), runner, (number) => number <= 2);
+    assert.equal((await Array.fromAsync(results)).length, 2);
+  },
+);
 
 Deno.test("fuzzer: a run that was merely too long is not a failure", () => {
   assert.ok(!isFailure({ ...abortedVerdict("long"), wasTooLong: true }));
