@@ -123,9 +123,13 @@ export function unavailableDraft(
   const { length } = operations.filter(({ complete }) =>
     complete?.type !== "ok"
   );
+  const requests = neverOk.length > 0
+    ? `requests other than ${neverOk.join(" and ")}`
+    : "requests";
   return {
     type: "unavailable",
-    headline: say`${length} of ${operations.length} requests did not succeed`,
+    headline:
+      say`${length} of ${operations.length} ${requests} did not succeed`,
     ...describeFailures(
       failuresIn(operations).filter(({ complete }) =>
         complete.error !== undefined
