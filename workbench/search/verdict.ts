@@ -93,6 +93,8 @@ export interface Verdict extends UncaughtCount, Exercised {
   readonly valid: Validity;
   /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
+  /** The workload's broken rules, if Maelstrom's checker tests none of them. */
+  readonly unchecked?: readonly string[];
   /**
    * The types of anomaly. Two failures are considered the same if they have a
    * type in common.
@@ -214,6 +216,14 @@ export interface InternalErrorReport {
 /** The outcome of a job in a worker process. */
 export type WorkerAnswer = Verdict | Unusable | InternalErrorReport;
 
+/** Returns the rules that only our checker of the workload found broken. */
+export function uncheckedRulesOf(
+  { workload: { valid, asMaelstrom } }: Pick<Simulation, "workload">,
+): Pick<Verdict, "unchecked"> {
+  const differs = valid === false && asMaelstrom?.valid === true;
+  return differs ? { unchecked: asMaelstrom.ignores } : {};
+}
+
 /** Summarizes a simulated run. */
 export function verdictOf(run: Simulation): Verdict {
   const { valid, asMaelstrom, explanation, operations, net } = run;
@@ -221,6 +231,7 @@ export function verdictOf(run: Simulation): Verdict {
   return {
     valid,
     asMaelstrom,
+    ...uncheckedRulesOf(run),
     kinds: kindsOf(run),
     anomalyCounts: anomalyCountsOf(run),
     ...countUncaught(run.logged),

@@ -18,12 +18,13 @@ export {
 } from "../exercises/criterion.ts";
 export {
   flyIoFlags,
-  hasFlyIoLimits,
+  hasFlyIoBenchmark,
   simulatedFlyIoFlags,
   withFlyIoLimits,
 } from "../exercises/fly_io.ts";
 export {
   describeExcess,
+  describeGap,
   describeLevels,
   failed,
   flyIoFailure,
@@ -34,6 +35,7 @@ export {
   type Outcomes,
   PASSED,
   problemOf,
+  strictFailure,
   undecided,
 } from "../exercises/levels.ts";
 export {
@@ -56,3 +58,4 @@ export {
   type StageResult,
 } from "../exercises/stage_result.ts";
 export { withWorstCase } from "../fuzz/worst_case.ts";
+export { uncheckedRulesOf } from "../verdict.ts";

@@ -11,6 +11,7 @@ import { Benchmark } from "./benchmark.ts";
 import {
   describeChance,
   flyIoRuns,
+  hasFlyIoBenchmark,
   hasFlyIoLimits,
   passesFlyIo,
 } from "./fly_io.ts";
@@ -22,7 +23,7 @@ import {
   type Outcome,
   type Outcomes,
   PASSED,
-  problemOf,
+  strictFailure,
 } from "./levels.ts";
 import { runWith, stageJob } from "./stage_jobs.ts";
 import { runOne, type Seeds } from "../seeds.ts";
@@ -358,7 +359,7 @@ class StageChecker {
         ? {
           "fly.io": flyIoFailure(smallest.verdict, describeChance(first.run)),
         }
-        : { strict: failed(problemOf(smallest.verdict)) };
+        : { strict: strictFailure(this.stage, smallest.verdict) };
     }
     const outcome = this.#outcomeOfFigures();
     const remarks = describeCloseCall(
@@ -368,7 +369,7 @@ class StageChecker {
     const reason = [outcome.reason ?? [], remarks].flat().join(" ");
     return {
       ...!this.#isFlyIo && { strict: outcome },
-      ...(this.#isFlyIo || hasFlyIoLimits(this.stage)) &&
+      ...(this.#isFlyIo || hasFlyIoBenchmark(this.stage)) &&
         { "fly.io": reason ? { ...outcome, reason } : outcome },
     };
   }

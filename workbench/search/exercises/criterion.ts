@@ -4,6 +4,7 @@
  * @module
  */
 import { type Stage } from "@glomers/exercises";
+import { flyIoFlags } from "./fly_io.ts";
 import {
   EXTREMES,
   hasBatches,
@@ -39,6 +40,7 @@ export function describeSearch(
     `Some take up to ${MAX_HOLD} ms longer.`,
     isBatched && "In some runs, a node receives several messages at once.",
     "An uncaught exception fails a run.",
+    flyIoFlags(stage) && "Your node must also pass fly.io's own test.",
   ].filter(Boolean).join(" ");
 }
 
@@ -46,16 +48,13 @@ export function describeSearch(
 export const FLY_IO_CREDIT =
   "Your program passes fly.io's test only. Fix it, or go on for now.";
 
-/** States what fly.io's test of a stage does not check. */
-export function describeStrictness(stage: Stage): string {
+/** States which rules of a stage's task fly.io's test does not check, if any. */
+export function describeStrictness(stage: Stage): string | undefined {
+  if (stage.stricter === undefined) return undefined;
   const { nemesis, timeLimitSeconds } = runWith(stage.claims, "-", "-");
-  const exceptions = "It also ignores uncaught exceptions.";
-  if (stage.stricter === undefined) {
-    return "fly.io's test does not vary the load and the timing as our runs do. " +
-      exceptions;
-  }
   const faults = nemesis.includes("partition")
     ? `, and it has no partition of ${timeLimitSeconds} s`
     : "";
-  return `fly.io's test does not check that ${stage.stricter}${faults}. ${exceptions}`;
+  return `fly.io's test does not check that ${stage.stricter}${faults}. ` +
+    "It also ignores uncaught exceptions.";
 }

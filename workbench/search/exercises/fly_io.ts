@@ -67,6 +67,10 @@ export function withFlyIoLimits(stage: Stage): Stage {
 export const hasFlyIoLimits = (stage: Stage): boolean =>
   withFlyIoLimits(stage).benchmark.limits !== undefined;
 
+/** Checks whether the benchmark is fly.io's test, even if its limits are waived. */
+export const hasFlyIoBenchmark = ({ id }: Stage): boolean =>
+  targetsOf(id) !== undefined;
+
 /**
  * Returns the simulated runs of fly.io's test.
  *

@@ -10,13 +10,18 @@ import { type Verdict } from "../verdict.ts";
 import { flyIoFlags } from "./fly_io.ts";
 import { FIGURE_TITLES, formatFigure } from "./stage_figures.ts";
 
-/** A level of passing: the stage's own check, or fly.io's easier test. */
+/** A level of passing. The strict level includes fly.io's test. */
 export type Level = "strict" | "fly.io";
 
 /** The result at one level. Its reason consists of whole sentences. */
 export type Outcome =
   | { readonly status: "passed"; readonly reason?: string }
-  | { readonly status: "failed" | "not decided"; readonly reason: string };
+  | {
+    readonly status: "failed" | "not decided";
+    readonly reason: string;
+    /** The broken rules that Maelstrom does not check, as noun phrases. */
+    readonly unchecked?: readonly string[];
+  };
 
 /** The outcomes of the levels that were tried. */
 export type Outcomes = Readonly<Partial<Record<Level, Outcome>>>;
@@ -41,33 +46,43 @@ export const undecided = (reason: string): Outcome => ({
   reason: asSentence(reason),
 });
 
-/** Returns the highest level that a check has established, if any. */
-export function levelOf(outcomes: Outcomes): Level | undefined {
-  return (["strict", "fly.io"] as const)
-    .find((level) => outcomes[level]?.status === "passed");
+/** Returns the highest level that a finished check has established, if any. */
+export function levelOf(
+  { strict, "fly.io": flyIo }: Outcomes,
+): Level | undefined {
+  if (flyIo !== undefined && flyIo.status !== "passed") return undefined;
+  if (strict?.status === "passed") return "strict";
+  return flyIo && "fly.io";
 }
 
-/** Checks whether fly.io's test is still due, as it is after a strict failure. */
+/** Checks whether fly.io's test is still due, as it is after a strict verdict. */
 export function needsFlyIoTest(stage: Stage, outcomes: Outcomes): boolean {
-  return outcomes.strict?.status === "failed" &&
-    outcomes["fly.io"] === undefined && flyIoFlags(stage) !== undefined;
+  const { strict, "fly.io": flyIo } = outcomes;
+  return strict !== undefined && strict.status !== "not decided" &&
+    flyIo === undefined && flyIoFlags(stage) !== undefined;
 }
 
 /** Returns a sentence with the outcome of each level, and then its reason, if any. */
 export function describeLevels(stage: Stage, outcomes: Outcomes): string[][] {
   return (["strict", "fly.io"] as const).map((level) => {
     const { status, reason } = outcomes[level] ??
-      undecided(whyNotRun(stage, level, outcomes));
+      { status: "not run", reason: whyNotRun(stage, level) };
     return [`${TITLES[level]}: ${status}.`, reason ?? []].flat();
   });
 }
 
-function whyNotRun(stage: Stage, level: Level, { strict }: Outcomes): string {
-  if (level === "strict") return "Only fly.io's test was requested";
-  if (flyIoFlags(stage) === undefined) return "This stage is not on fly.io";
-  return strict?.status === "passed"
-    ? "It was not run, because the strict check passed"
-    : "It was not run, for the same reason";
+function whyNotRun(stage: Stage, level: Level): string | undefined {
+  if (level === "strict") return "Only fly.io's test was requested.";
+  if (flyIoFlags(stage) === undefined) return "This stage is not on fly.io.";
+  return undefined;
+}
+
+/** Names the rules that the program broke and fly.io's test lacks, if it is known. */
+export function describeGap({ strict }: Outcomes): string | undefined {
+  if (strict?.status !== "failed" || !strict.unchecked?.length) {
+    return undefined;
+  }
+  return `fly.io's test does not check ${strict.unchecked.join(" or ")}.`;
 }
 
 type RunReport = Pick<Verdict, "findings" | "explanation" | "notes">;
@@ -80,6 +95,24 @@ export function problemOf({ findings, explanation, notes }: RunReport): string {
     ...notes ?? [],
   ];
   return asSentence(text.split("\n", 1)[0]);
+}
+
+/** Returns the outcome of a run that failed the strict check. */
+export function strictFailure(
+  stage: Stage,
+  run: RunReport & Pick<Verdict, "unchecked">,
+): Outcome {
+  const has = (type: string): boolean =>
+    run.findings.some((finding) => finding.type === type);
+  const checksAvailability = flyIoFlags(stage)?.includes("--availability");
+  const unchecked = [
+    ...run.unchecked ?? [],
+    ...has("exception") ? ["uncaught exceptions"] : [],
+    ...has("unavailable") && !checksAvailability
+      ? ["whether every request succeeds"]
+      : [],
+  ];
+  return { status: "failed", reason: problemOf(run), unchecked };
 }
 
 /**

@@ -9,8 +9,8 @@ import { jobsFlags } from "@glomers/search/pool";
 import { calledAs } from "@glomers/flags/command";
 import { type Stage } from "@glomers/exercises";
 import {
+  describeGap,
   describeLevels,
-  describeStrictness,
   FLY_IO_CREDIT,
   flyIoFlags,
   type Level,
@@ -88,8 +88,13 @@ export function hasPassed(
   { outcomes }: AttemptResult,
   settings: CheckSettings,
 ): boolean {
-  return outcomes[requestedLevel(settings)]?.status === "passed";
+  return levelOf(outcomes) === requestedLevel(settings);
 }
+
+/** Returns whether a strict pass lacks only the result of fly.io's test. */
+export const isUndecided = ({ outcomes }: AttemptResult): boolean =>
+  outcomes.strict?.status === "passed" &&
+  outcomes["fly.io"]?.status === "not decided";
 
 /**
  * Checks a stage, saves the result, and prints what to do next. After a pass,
@@ -133,7 +138,7 @@ function conclude(
   options: AttemptOptions,
 ): number {
   const passed = hasPassed(outcome, options);
-  if (outcome.isUnchecked) return 2;
+  if (outcome.isUnchecked || isUndecided(outcome)) return 2;
   const isWeaker = outcome.realTime || outcome.skippedRaces;
   if (passed && isWeaker) {
     inform(
@@ -263,14 +268,17 @@ function formatOutcome(
   const passed = hasPassed(outcome, settings);
   const manner = outcome.realTime ? " in real time" : "";
   if (!passed && levelOf(outcome.outcomes) === "fly.io") {
-    return `${wrap(describeStrictness(stage))}\n\n` +
+    const gap = describeGap(outcome.outcomes);
+    return (gap ? `${wrap(gap)}\n\n` : "") +
       `Stage ${stage.id} failed at our stricter level${manner}.\n${FLY_IO_CREDIT}`;
   }
-  if (outcome.outcomes[requestedLevel(settings)]?.status === "not decided") {
+  const { status } = outcome.outcomes[requestedLevel(settings)] ?? {};
+  if (status === "not decided" || isUndecided(outcome)) {
     return `Stage ${stage.id} did not pass, because fly.io's test has no result.`;
   }
-  const test = settings.flyIoOnly ? " fly.io's test" : "";
-  const caveat = outcome.skippedRaces
+  const namesTest = settings.flyIoOnly || !passed && status === "passed";
+  const test = namesTest ? " fly.io's test" : "";
+  const caveat = outcome.skippedRaces && passed
     ? ", but races were not fully checked"
     : "";
   return `Stage ${stage.id} ${

@@ -1,5 +1,5 @@
 /**
- * Checks a built node: its runs, its races, and after a failure fly.io's test.
+ * Checks a built node: its runs, its races, and fly.io's test.
  *
  * @module
  */
@@ -65,7 +65,10 @@ const CANNOT_SIMULATE = undecided("The program could not be simulated");
 export const requestedLevel = ({ flyIoOnly }: CheckSettings): Level =>
   flyIoOnly ? "fly.io" : "strict";
 
-/** Checks the requested level, and after a strict failure also fly.io's. */
+/** Says how to rebuild a WebAssembly module, which only a check builds. */
+const rebuildOfModule = ({ id }: Stage): string => `check stage ${id} again`;
+
+/** Checks the requested level. The strict check is followed by fly.io's test. */
 export async function checkLevels(
   stage: Stage,
   target: NodeTarget,
@@ -77,10 +80,19 @@ export async function checkLevels(
   const { realTime, signal } = options;
   const { program, language } = target;
   const isExecutable = language.isTraced && module === undefined;
+  // After a strict pass, this test decides, so its failure is explained.
+  const flyIoOnly = outcomes.strict?.status === "passed";
+  if (flyIoOnly) inform("\nThe strict check passed. Next is fly.io's test.");
+  const settings = {
+    ...options,
+    flyIoOnly,
+    ...module !== undefined && { rebuild: rebuildOfModule(stage) },
+  };
+  const simulateTest = flyIoOnly ? checkBySimulation : simulateFlyIoTest;
   const test = realTime
-    ? flyIoTestInRealTime(stage, program, options)
-    : simulateFlyIoTest(stage, module ?? program, isExecutable, options);
-  // Nothing that ends this test may lose the strict failure.
+    ? flyIoTestInRealTime(stage, program, settings)
+    : simulateTest(stage, module ?? program, isExecutable, settings);
+  // Nothing that ends this test may lose the strict result.
   const flyIo = await test.catch((error): Outcomes => {
     if (signal.reason === SOURCE_CHANGED) throw error;
     if (signal.aborted) return { "fly.io": undecided("It was interrupted") };
@@ -182,11 +194,9 @@ async function simulate(
     inform(wrap(GOROUTINES_IN_ORDER));
   }
   const module = buildModule(target, wasi);
-  // Only a check builds the module.
-  const rebuild = `check stage ${stage.id} again`;
   const outcomes = await checkBySimulation(stage, module, false, {
     ...settings,
-    rebuild,
+    rebuild: rebuildOfModule(stage),
     onProgress: undefined,
   });
   return { outcomes, module };

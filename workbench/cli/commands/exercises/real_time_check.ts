@@ -16,12 +16,14 @@ import {
   failed,
   flyIoFailure,
   flyIoFlags,
-  hasFlyIoLimits,
+  hasFlyIoBenchmark,
   type Outcome,
   type Outcomes,
   PASSED,
   problemOf,
   stageFigures,
+  strictFailure,
+  uncheckedRulesOf,
   undecided,
   withFlyIoLimits,
   withWorstCase,
@@ -69,17 +71,20 @@ export async function checkInRealTime(
     return await flyIoTestInRealTime(stage, program, settings);
   }
   const { flags, limits } = stage.benchmark;
+  const failureOf = (result: TestResult): Outcomes => ({
+    strict: strictFailure(stage, { ...result, ...uncheckedRulesOf(result) }),
+  });
   for (const [index, extreme] of extremeFlags(stage).entries()) {
     // The seed gives every check the same kinds of request.
     const seeded = `${extreme} --seed ${index + 1}`;
     const result = await runOnce(seeded, program, settings);
-    if (result.valid !== true) return { strict: failed(problemOf(result)) };
+    if (result.valid !== true) return failureOf(result);
   }
   if (limits === undefined) return { strict: PASSED };
   const measured = await runOnce(flags, program, settings);
-  if (measured.valid !== true) return { strict: failed(problemOf(measured)) };
+  if (measured.valid !== true) return failureOf(measured);
   const strict = await applyLimits(stage, measured, settings);
-  return { strict, ...hasFlyIoLimits(stage) && { "fly.io": strict } };
+  return { strict, ...hasFlyIoBenchmark(stage) && { "fly.io": strict } };
 }
 
 /** Runs the burst of the check for races, and returns its outcome. */

@@ -129,7 +129,8 @@ function formatMessaging(): string {
 }
 
 function formatCriterion(stage: Stage, seeds: number): string {
-  const { benchmark, stricter } = stage;
+  const { benchmark } = stage;
+  const strictness = describeStrictness(stage);
   const lines = [
     wrap(
       `To pass, your node must behave correctly in ${
@@ -137,7 +138,7 @@ function formatCriterion(stage: Stage, seeds: number): string {
       }. ` +
         describeSearch(stage, seeds),
     ),
-    ...stricter ? [wrap(describeStrictness(stage))] : [],
+    ...strictness ? [wrap(strictness)] : [],
   ];
   const limits = FIGURE_NAMES.flatMap((key) => {
     const limit = benchmark.limits?.[key];

@@ -7,7 +7,7 @@
 import { counted } from "@glomers/common";
 import { toggle, UsageError } from "@glomers/flags";
 import { type Stage } from "@glomers/exercises";
-import { describeStrictness, flyIoFlags } from "@glomers/search/exercises";
+import { flyIoFlags } from "@glomers/search/exercises";
 import { aligned, inform } from "@glomers/terminal";
 import {
   Arguments,
@@ -24,6 +24,7 @@ import {
   buildAndCheck,
   commonAttemptFlags,
   hasPassed,
+  isUndecided,
 } from "./attempt.ts";
 import {
   allStages,
@@ -107,9 +108,8 @@ function formatStatus(project: Project): string {
       origin === "named" && missing.includes(stage)
     )
       .map((target) => wrap(describeMissing(target))),
-    ...lower.map(({ stage }) =>
-      wrap(`~ ${stage.id}: ${describeStrictness(stage)}`)
-    ),
+    lower.length > 0 &&
+    "Check a stage that is marked with ~ to see why our strict check fails.",
     nextUnsolved(project) && formatSuggestions([
       [`task ${current.id}`, "Read the current task"],
       [current.id, "Check your node"],
@@ -179,10 +179,10 @@ async function recheck(
     const settings = { ...options, flyIoOnly };
     const outcome = await buildAndCheck(project, selection, settings);
     const passed = hasPassed(outcome, settings);
-    if (outcome.isUnchecked) {
+    if (outcome.isUnchecked || isUndecided(outcome)) {
       findings.push(`Stage ${stage.id} was not checked.`);
     } else if (!passed) findings.push(`Stage ${stage.id} no longer passes.`);
-    isInvalid ||= !passed && !outcome.isBroken;
+    isInvalid ||= !passed && !outcome.isBroken && !isUndecided(outcome);
     inform("");
   }
   const total = `${selections.length - findings.length} passed, ` +

@@ -31,6 +31,7 @@ Deno.test(
     ) {
       const text = await expectExit(learner, args, 0);
       assert.match(text.trimEnd(), /\nStage 1 passed.*\n.* task 2$/);
+      assert.match(text, /^fly\.io's test: passed\.$/m);
       assert.equal(learner.project.levelOf("1"), level);
     }
   },
@@ -75,11 +76,16 @@ Deno.test(
       "txn.ts",
       read("lessons/txn/your_own.ts").replace("../../", "./"),
     );
-    assert.ok((await expectExit(learner, "6b", 1)).includes(FLY_IO_CREDIT));
+    const text = await expectExit(learner, "6b", 1);
+    assert.ok(text.includes(FLY_IO_CREDIT));
+    assert.match(
+      text,
+      /^fly\.io's test does not check whether the nodes converge\.$/m,
+    );
     assert.deepEqual(learner.project.progressOf("6b"), { passedFlyIo: true });
     assert.match(
       await expectExit(learner, "status", 0),
-      /^> +6b .*passes fly\.io's test only$[^]*^~ 6b: fly\.io's test does not check/m,
+      /^> +6b .*passes fly\.io's test only$/m,
     );
     assert.match(await expectExit(learner, "status --check", 0), /1 passed/);
   },
@@ -126,8 +132,10 @@ Deno.test(
   async () => {
     using learner = new Learner("typescript");
     learner.write("broadcast.ts", NEEDS_ORDER);
+    const text = await expectExit(learner, "3b --shrink-runs 0", 1);
+    assert.doesNotMatch(text, /does not check/);
     assert.match(
-      await expectExit(learner, "3b --shrink-runs 0", 1),
+      text,
       /^Our strict check: failed\. \w[^]*^fly\.io's test: passed\.$/m,
     );
   },
@@ -165,5 +173,47 @@ Deno.test(
     );
     assert.equal((await child.status).code, 130);
     assert.deepEqual(learner.project.progressOf("1"), { failing: true });
+  },
+);
+
+/** Returns an echo node that does something after more time than our runs take. */
+const echoThatLater = (action: string): string =>
+  `export default (node) => {
+    let isBroken = false;
+    node.after(9000, () => { ${action} });
+    node.serve("echo", {
+      echo: ({ echo }) => ({ type: "echo_ok", echo: isBroken ? "late" : echo }),
+    });
+  };`;
+
+Deno.test(
+  "levels: a node that fails only fly.io's test fails the stage, and keeps its earlier pass",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.project.record("1", { passed: true });
+    learner.write("echo.ts", echoThatLater("isBroken = true;"));
+    assert.match(
+      await expectExit(learner, "1 --shrink-runs 0", 1),
+      /^replay .*--maelstrom-rules[^]*^Our strict check: passed\.\nfly\.io's test: failed\..*"late"/m,
+    );
+    assert.deepEqual(learner.project.progressOf("1"), {
+      passed: true,
+      failing: true,
+    });
+  },
+);
+
+Deno.test(
+  "levels: if fly.io's test has to be stopped, the stage neither passes nor fails",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.write("echo.ts", echoThatLater("for (;;);"));
+    assert.match(
+      await expectExit(learner, "1 --seed-timeout 2", 2),
+      /^fly\.io's test: not decided\./m,
+    );
+    assert.deepEqual(learner.project.progressOf("1"), {});
   },
 );

@@ -72,7 +72,8 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const last = status === "idle" ? work.lastResult(stage) : undefined;
   const checkedCode = source?.files[file] ?? last?.code;
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
-  const level = last ? last.level : levelOf(outcomes ?? {});
+  const finished = status === "checking" ? undefined : outcomes;
+  const level = last ? last.level : levelOf(finished ?? {});
   const isSolved = level !== undefined && !isOutdated;
   // An ordinary effect runs after the result is painted, so a prompt reload
   // would lose the pass.

@@ -4,8 +4,8 @@
  * @module
  */
 import {
+  describeGap,
   describeLevels,
-  describeStrictness,
   FLY_IO_CREDIT,
   type Level,
   levelOf,
@@ -48,6 +48,8 @@ export function Result(
   const outcomes = status === "checking" ? undefined : (last ?? state).outcomes;
   const isFlyIoOnly = (last?.level ?? levelOf(outcomes ?? {})) === "fly.io";
   const headline = last?.headline ?? headlineOf(state, passedLevel);
+  // The failing run of fly.io's test needs the room of the figures.
+  const hasFailedFlyIo = status === "failed" && result?.status === "passed";
   // After an edit, the line number may refer to different code.
   const lineLink = marker && !isOutdated && (
     <LineLink marker={marker} showLine={showLine} />
@@ -123,7 +125,7 @@ export function Result(
             shown={shown}
             document={shown.outcome.document}
             source={source}
-            result={result}
+            result={hasFailedFlyIo ? undefined : result}
             player={player}
             stepping={stepping}
             mood={mood}
@@ -132,7 +134,7 @@ export function Result(
             {lineLink}
           </RunView>
         )}
-        {result?.figures && (
+        {result?.figures && !hasFailedFlyIo && (
           <Performance
             stage={stage}
             figures={result.figures}
@@ -155,20 +157,22 @@ interface LevelsProps {
 /** The outcomes of both levels. The reasons are folded, to leave room for the path. */
 function Levels({ stage, outcomes, isFlyIoOnly }: LevelsProps) {
   const levels = outcomes ? describeLevels(stage, outcomes) : [];
+  const gap = isFlyIoOnly && outcomes && describeGap(outcomes);
   return (
     <details class="levels small">
       {isFlyIoOnly
         ? <summary class="credit" data-level="fly.io">{FLY_IO_CREDIT}</summary>
         : <summary>{levels.map(([verdict]) => verdict).join(" ")}</summary>}
       {levels.map((parts) => <p key={parts[0]}>{parts.join(" ")}</p>)}
-      {isFlyIoOnly && <p>{describeStrictness(stage)}</p>}
+      {gap && <p>{gap}</p>}
     </details>
   );
 }
 
 function moodOf({ status, result, outcomes }: CheckState): string {
   if (status === "passed") return "good";
-  const hasFailed = outcomes?.strict?.status === "failed" ||
+  const hasFailed = status === "failed" ||
+    outcomes?.strict?.status === "failed" ||
     result?.first !== undefined;
   return hasFailed ? "bad" : "";
 }

@@ -27,6 +27,9 @@ export function headlineOf(
     const noun = levelOf(outcomes) === "fly.io" ? "stricter run" : "run";
     return `${failed} of ${counted(failed + passed, noun)} failed`;
   }
+  if (outcomes.strict?.status === "passed" && status === "failed") {
+    return "fly.io's test failed";
+  }
   if (error !== undefined) return "A run could not finish";
   if (result?.first !== undefined) return "A benchmark run failed";
   if (result !== undefined && result.exceeded.length > 0) {
@@ -34,6 +37,7 @@ export function headlineOf(
   }
   // Before the end, "6 of 100 runs passed" would suggest that 94 runs failed.
   if (status === "checking") {
+    if (outcomes.strict?.status === "passed") return "The strict check passed";
     return passed > 0 ? `Checking … ${passed} passed` : "Checking …";
   }
   if (passed === 0) return "No run finished";

@@ -9,12 +9,14 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   checkStage,
   failed,
+  levelOf,
   needsFlyIoTest,
   type Outcome,
   type Outcomes,
   problemOf,
   runFlyIoTest,
   scripted,
+  type StageCheckOptions,
   stageJob,
   type StageResult,
   undecided,
@@ -84,11 +86,13 @@ const LARGE_FAILURE = 50_000;
 /** The number of jobs per worker that are queued ahead of their results. */
 const LOOKAHEAD = 4;
 
-const STATUS_AFTER = {
-  "passed": "passed",
-  "failed": "failed",
-  "not decided": "stopped",
-} as const;
+function statusAfter(outcomes: Outcomes = {}): CheckState["status"] {
+  if (levelOf(outcomes) === "strict") return "passed";
+  const hasFailed = Object.values(outcomes).some(({ status }) =>
+    status === "failed"
+  );
+  return hasFailed ? "failed" : "stopped";
+}
 
 const failureOf = (error: unknown): ErrorReport =>
   error instanceof JobFailed ? error.failure : internalErrorReport(error);
@@ -144,33 +148,46 @@ export class StageCheck {
     }
     if (signal.aborted) return;
     this.#update({ outcomes });
-    // The learner can study the failure while fly.io's test runs.
+    // The learner can study the strict result while fly.io's test runs.
     const shown = this.#showResult();
     if (needsFlyIoTest(this.stage, outcomes)) {
-      const flyIo = await runFlyIoTest(this.stage, options).catch((error) => ({
+      const flyIo = await this.#runFlyIoTest(options).catch((error) => ({
         "fly.io": undecided(
           `A run could not finish. ${failureOf(error).message}`,
         ),
       }));
       if (signal.aborted) return;
-      this.#update({ outcomes: { ...outcomes, ...flyIo } });
+      outcomes = { ...outcomes, ...flyIo };
     }
-    this.#update({ status: STATUS_AFTER[outcomes.strict!.status] });
+    this.#update({ outcomes, status: statusAfter(outcomes) });
     await shown;
+  }
+
+  /** Runs fly.io's test. After a strict pass, its failure is shrunk and shown. */
+  async #runFlyIoTest(options: StageCheckOptions): Promise<Outcomes> {
+    if (this.state.outcomes?.strict?.status !== "passed") {
+      return await runFlyIoTest(this.stage, options);
+    }
+    const result = await checkStage(this.stage, {
+      ...options,
+      level: "fly.io",
+      stopAtFirstFailure: true,
+      largeFailure: LARGE_FAILURE,
+    });
+    if (result.outcomes["fly.io"]?.status === "failed") {
+      await this.#replayFailure(result);
+    }
+    return result.outcomes;
   }
 
   /** Stops the check and keeps its results so far. */
   stop(): void {
     this.#cancel();
-    const { status, outcomes } = this.state;
-    if (status !== "checking") return;
-    // Stopping fly.io's test keeps the strict failure.
-    const flyIo = undecided("It was stopped");
-    this.#update(
-      outcomes === undefined
-        ? { status: "stopped" }
-        : { status: "failed", outcomes: { ...outcomes, "fly.io": flyIo } },
-    );
+    if (this.state.status !== "checking") return;
+    // Stopping fly.io's test keeps the strict result.
+    const outcomes = this.state.outcomes &&
+      { ...this.state.outcomes, "fly.io": undecided("It was stopped") };
+    this.#update({ outcomes, status: statusAfter(outcomes) });
   }
 
   /** Displays a seed's run. The first failing seed shows its smallest run. */

@@ -9,8 +9,10 @@ import { flyIoRuns } from "../../exercises/fly_io.ts";
 import {
   describeLevels,
   failed,
+  levelOf,
   needsFlyIoTest,
   PASSED,
+  undecided,
 } from "../../exercises/levels.ts";
 import { inOrder, type Seeds } from "../../seeds.ts";
 import { abortedVerdict } from "../../verdict.ts";
@@ -104,21 +106,31 @@ Deno.test("fly.io: a run that the simulator has to stop decides nothing", async 
   assert.match(outcomes["fly.io"].reason, /flooded/);
 });
 
-Deno.test("fly.io: the test is due after every strict failure of a stage that has one", () => {
+Deno.test("fly.io: the test is due after every strict verdict of a stage that has one", () => {
   const strict = failed("A value was lost");
   assert.deepEqual([
     needsFlyIoTest(stageNamed("3b"), { strict }),
     needsFlyIoTest(stageNamed("3b"), { strict: PASSED }),
     needsFlyIoTest(stageNamed("3d"), { strict, "fly.io": strict }),
     needsFlyIoTest(stageNamed("7a"), { strict }),
-  ], [true, false, false, false]);
+  ], [true, true, false, false]);
 });
 
 Deno.test("fly.io: a test that did not run is never reported as passed or failed", () => {
   for (const id of ["3b", "7a"]) {
     for (const strict of [PASSED, failed("The program cannot run")]) {
       const [, parts] = describeLevels(stageNamed(id), { strict });
-      assert.match(parts.join(" "), /^fly\.io's test: not decided\. \w/);
+      assert.match(parts.join(" "), /^fly\.io's test: not run\./);
     }
   }
+});
+
+Deno.test("fly.io: a strict pass counts only if fly.io's test passes too", () => {
+  const levels = [
+    PASSED,
+    failed("An ID is repeated"),
+    undecided("It was stopped"),
+  ]
+    .map((flyIo) => levelOf({ strict: PASSED, "fly.io": flyIo }));
+  assert.deepEqual(levels, ["strict", undefined, undefined]);
 });

@@ -57,3 +57,31 @@ testPage(
   },
   needs("slow"),
 );
+
+/** Forgets how to echo after more time than the strict check's runs take. */
+const FAILS_LATE = `export default function (node) {
+  node.serve("echo", {
+    echo: ({ echo }) => ({ type: "echo_ok", echo: node.now() > 9000 ? "late" : echo }),
+  });
+}`;
+
+testPage(
+  "levels: an answer that fails only fly.io's test is explained and not recorded",
+  async () => {
+    await using site = new Site();
+    await using shown = await show(site.address("#exercise/1"));
+    const { page, problems } = shown;
+    await write(page, FAILS_LATE);
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    const result = page.getByRole("region", { name: "Result" });
+    await result.and(page.locator("[data-status=failed]"))
+      .waitFor({ timeout: 120_000 });
+    await result.getByRole("heading", { name: "fly.io's test failed" })
+      .waitFor();
+    assert.match(await result.locator(".finding").innerText(), /late/);
+    await page.getByRole("link", { name: "All", exact: true }).click();
+    assert.equal(await page.locator(".exercise-list [data-level]").count(), 0);
+    assert.deepEqual(problems, []);
+  },
+  needs("slow"),
+);
