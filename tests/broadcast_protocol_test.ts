@@ -18,6 +18,9 @@ interface Setup {
   readonly linKv?: LinearizableStore;
 }
 
+/** The time of a subject's first tick, which is half an interval, in ms. */
+const FIRST_TICK = 112.5;
+
 /** A node whose timers have no jitter. */
 class Subject {
   readonly node: Node;
@@ -204,6 +207,7 @@ Deno.test("broadcast: malformed messages between nodes are refused", async () =>
 
 Deno.test("broadcast: a follower requests a missing value at once, and again until it arrives", async () => {
   const n1 = new Subject("n1");
+  await n1.pass(FIRST_TICK);
   n1.heartbeat(0, HAS_X);
   assert.deepEqual(summary(await n1.pass(1)), ["digest n0"]);
   assert.deepEqual(await n1.pass(300), []); // The reply may be in flight.
@@ -246,6 +250,7 @@ Deno.test("broadcast: an idle root sends few heartbeats, but well before a follo
 
 Deno.test("broadcast: a follower takes over after 1.35 s without a batch from a root", async () => {
   const n1 = new Subject("n1");
+  await n1.pass(FIRST_TICK);
   n1.heartbeat(0);
   assert.deepEqual(await n1.pass(TAKEOVER - 50), []);
   n1.receive("n0", { type: "batch", tree: 0, runs: [] }); // It has no `have`.
@@ -269,6 +274,7 @@ Deno.test("broadcast: a root steps down only for an earlier node, and still send
 Deno.test("broadcast: a follower switches to a later root only if its root's heartbeat is overdue", async () => {
   for (const [silence, root] of [[1000, "n0"], [1300, "n2"]] as const) {
     const n1 = new Subject("n1");
+    await n1.pass(FIRST_TICK);
     n1.heartbeat(0);
     await n1.pass(silence);
     n1.heartbeat(2);
