@@ -30,7 +30,9 @@ interface HelpingOptions<B> {
  */
 export class Helping<B> {
   #announced: B[] = [];
+  /** The time at which this node last found a call in the log, in ms. */
   #calledAt = -Infinity;
+  #isCalling = false;
   #pause: Timer | undefined;
 
   /** @param prefix the start of the key of each node's announcement */
@@ -48,15 +50,18 @@ export class Helping<B> {
     this.#calledAt = this.node.now();
   }
 
-  /** Announces batches, and renews the call well before it expires. */
-  ask(batches: readonly B[]): void {
+  /**
+   * Announces batches, and renews the call well before it expires. A call counts
+   * only once the log has reached it, because the log may slow down before that.
+   */
+  async ask(batches: readonly B[]): Promise<void> {
     const { node: { id, linKv }, options } = this;
     this.#announced = options.unapplied([...this.#announced, ...batches]);
     if (this.#announced.length === 0) return;
     linKv.write(this.prefix + id, this.#announced, retry);
-    if (this.#callAge < HELP_PERIOD / 2) return;
-    this.onCall();
-    options.call();
+    if (this.#isCalling || this.#callAge < HELP_PERIOD / 2) return;
+    this.#isCalling = true;
+    await options.call().finally(() => this.#isCalling = false);
   }
 
   /** Writes the batches that peers have announced, if one has called for help. */
