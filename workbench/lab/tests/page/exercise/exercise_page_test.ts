@@ -124,6 +124,7 @@ testPage(
       await write(page, rightAnswer);
       await page.keyboard.press("ControlOrMeta+Enter");
       await result.getByText("appears in every read").waitFor();
+      await result.getByText("fly.io's test: passed.").first().waitFor();
       await page.reload();
       await result.getByRole("heading", { name: "60 of 60 runs passed" })
         .waitFor();
