@@ -90,7 +90,11 @@ function fromParagraph(
   );
   const named = [...text.matchAll(/\bop (\d+)\b/gi)]
     .map(([, index]) => Number(index));
-  const operations = named.length > 0 ? named : anomaly?.operations;
+  // A result with only one anomaly need not repeat the paragraph in it.
+  const [only] = anomalies.length === 1 && !anomalies[0].explanation
+    ? anomalies
+    : [];
+  const operations = named.length > 0 ? named : (anomaly ?? only)?.operations;
   if (story === undefined) {
     return {
       type: anomaly?.type ?? UNCLASSIFIED,

@@ -73,6 +73,17 @@ Deno.test("from prose: a paragraph takes the type and operations of its anomaly"
   assert.deepEqual([type, operations], ["split-brain", [4, 6]]);
 });
 
+Deno.test("from prose: a paragraph takes the operations of the only anomaly, but not of one among several", () => {
+  const operationsWith = (...anomalies: { operations: number[] }[]) =>
+    findingsOf({ explanation: ["The replicas differ"], anomalies })[0]
+      .operations;
+  assert.deepEqual(operationsWith({ operations: [5, 7] }), [5, 7]);
+  assert.deepEqual(
+    operationsWith({ operations: [5] }, { operations: [7] }),
+    [],
+  );
+});
+
 Deno.test("from prose: a replaced explanation replaces the built-in findings", () => {
   const copy = { ...builtIn, explanation: ["My own words."] };
   assert.ok(!isConsistent(copy));
