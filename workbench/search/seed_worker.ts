@@ -16,7 +16,7 @@ import { type SeedProgress } from "./watchers/seed_progress.ts";
 import { resolveInstalledPackages } from "./program/installed_packages.ts";
 import { StuckNodeWatcher } from "./watchers/stuck_node.ts";
 import { createLogConsole } from "./job/log_console.ts";
-import { observePermissionErrors } from "./program/permission_errors.ts";
+import { observePermissionErrors } from "./program/permission_observer.ts";
 import * as machineGuard from "@glomers/cluster/machine-guard";
 import { type InternalErrorReport } from "./verdict.ts";
 import { SeedWorker, type WorkerJob } from "./job/perform_job.ts";
@@ -41,9 +41,12 @@ function reserveStdout(): (verdict: unknown) => void {
 export async function work(): Promise<void> {
   const answer = reserveStdout();
   const worker = new SeedWorker();
-  observePermissionErrors((error) => worker.denials.addPermissionError(error));
   if (!IS_PACKAGE) resolveInstalledPackages();
   machineGuard.install();
+  // Its hooks must enclose those of the calls above.
+  observePermissionErrors((error, denied) =>
+    worker.denials.addPermissionError(error, denied)
+  );
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     const text = worker.addRejection(event.reason);

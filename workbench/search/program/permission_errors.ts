@@ -41,54 +41,54 @@ const whyDenied = (path: string, access: string) =>
   "To keep using this resource, make the file executable " +
   "with a shebang line, and pass it to `simulate --bin`, which starts it as a process.";
 
+/** An import that the worker could not read. */
+export interface DeniedImport {
+  readonly specifier: string;
+  readonly isRequired: boolean;
+}
+
+const whyNotLoaded = (path: string, { specifier, isRequired }: DeniedImport) =>
+  `${path} cannot load "${specifier}". ` +
+  (isRequired
+    ? "A simulation cannot find the file of a call of require(). Use a static " +
+      '`import` instead, and add `with { type: "json" }` for a JSON file.'
+    : "Check the name, and use a static `import` if the name is computed.");
+
 /** Finds permission errors and the guard's errors in a program's output. */
 export class DenialDetector {
   /** The most recent denied access of the current run, with advice. */
   found: Unusable | undefined;
   #program = "";
   /** The distinct messages of the latest permission errors of all runs. */
-  readonly #errors: { access: string; call: string }[] = [];
+  readonly #errors: { access: string; call: string; denied?: DeniedImport }[] =
+    [];
 
   reset(program: string): void {
     this.#program = program;
     this.found = undefined;
   }
 
-  addPermissionError(error: Error): void {
+  addPermissionError(error: Error, denied?: DeniedImport): void {
     // Omit the runtime's advice, because a user cannot pass flags to a worker.
     const access = error.message.replace(/, run again.*/s, "");
     if (
       access === "" || this.#errors.some((known) => known.access === access)
     ) return;
-    this.#errors.push({ access, call: describeCall(error) });
+    this.#errors.push({ access, call: describeCall(error), denied });
     if (this.#errors.length > MAX_PERMISSION_ERRORS) this.#errors.shift();
   }
 
   readonly scan = (text: string): void => {
     const error = this.#errors.findLast(({ access }) => text.includes(access));
     const refusal = refusals().find((entry) => text.includes(entry.text));
+    if (error?.denied && !refusal) {
+      this.found = { unusable: whyNotLoaded(this.#program, error.denied) };
+      return;
+    }
     // A refusal already names its own alternative.
     const access = refusal
       ? `${refusal.text}, ${describePlace(refusal.where)}.`
       : error && `${error.access}${error.call}.\n${PERMISSION_ADVICE}`;
     if (access) this.found = { unusable: whyDenied(this.#program, access) };
   };
-}
-
-/**
- * Calls `observe` with each permission error as it is created, because the
- * program or the library may catch the error and pass on only its text.
- */
-export function observePermissionErrors(observe: (error: Error) => void): void {
-  // The runtime holds its own reference to the class, so the class cannot be
-  // replaced. Its `super()` call can be redirected.
-  Object.setPrototypeOf(
-    Deno.errors.NotCapable,
-    class extends Error {
-      constructor(message?: string, options?: ErrorOptions) {
-        super(message, options);
-        observe(this);
-      }
-    },
-  );
 }

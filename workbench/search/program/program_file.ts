@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { unescape } from "node:querystring";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import vm, { runInThisContext } from "node:vm";
@@ -139,6 +139,15 @@ export function fileHost(
         withoutAlias(specifier, importer),
         options,
       ).catch((error) => {
+        // Deno takes a name that it cannot resolve for a path beside the importer.
+        const guess = join(dirname(importer), specifier);
+        if (file === undefined && messageOf(error).includes(`"${guess}"`)) {
+          throw new Error(
+            "there is no such module. Check the name in the `import`, and " +
+              "install the package if it is one",
+            { cause: error },
+          );
+        }
         // The runtime reports a denied import as a plain TypeError.
         if (!isImportDenied(specifier, file)) throw error;
         throw new Deno.errors.NotCapable(messageOf(error));

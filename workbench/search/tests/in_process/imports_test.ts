@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { needs } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 import { folderWith, glomers } from "@glomers/test-support/system";
 import { TestCluster } from "../../api/testing.ts";
 
@@ -51,3 +51,56 @@ Deno.test("imports: --program loads them too", needs("slow"), async () => {
   const { code, out } = await glomers(...flags.split(" "), files.main);
   assert.equal(code, 0, out);
 });
+
+const ECHO_FLAGS =
+  "simulate -w echo --time-limit 1 --seed 1 --no-report --program";
+
+/** Returns a project with a CommonJS package, and a module `b` for its node. */
+const withPackage = (b: string) =>
+  project({
+    "package.json": '{ "dependencies": { "shapes": "1.0.0" } }',
+    "node_modules/shapes/package.json":
+      '{ "name": "shapes", "version": "1.0.0" }',
+    // The clone has a package of this name too.
+    "node_modules/acorn/package.json":
+      '{ "name": "acorn", "version": "0.0.1" }',
+    "node_modules/acorn/index.js": "exports.same = (value) => value;",
+    "node_modules/shapes/lib/model/index.js":
+      'exports.b = require("acorn").same;',
+    "src/b.ts": b,
+  });
+
+Deno.test(
+  "imports: a folder in a package loads, with the project's own dependencies",
+  needs("slow"),
+  async () => {
+    using files = withPackage('export { b } from "shapes/lib/model";');
+    const { code, out, err } = await glomers(
+      ...ECHO_FLAGS.split(" "),
+      files.main,
+    );
+    assert.equal(code, 0, out + err);
+  },
+);
+
+Deno.test(
+  "imports: a module that cannot load is named, and is no forbidden resource",
+  needs("slow"),
+  async () => {
+    const sources = {
+      "shapes/absent": 'export { b } from "shapes/absent";',
+      "../package.json": `import { createRequire } from "node:module";
+        export const b = createRequire(import.meta.url)("../package.json");`,
+    };
+    for (const [specifier, source] of Object.entries(sources)) {
+      using files = withPackage(source);
+      const { code, out, err } = await glomers(
+        ...ECHO_FLAGS.split(" "),
+        files.main,
+      );
+      assert.equal(code, 2);
+      assertMentions(out + err, `"${specifier}"`, "`import`");
+      assert.doesNotMatch(out + err, /resource/);
+    }
+  },
+);

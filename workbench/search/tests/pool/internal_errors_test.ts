@@ -89,7 +89,7 @@ Deno.test(
     await assert.rejects(
       runInWorker(`const path = ${JSON.stringify(`${other.path}/late.js`)};
       export default (node) => node.serve("echo", { echo: () => import(path) });`),
-      /resource that the simulation does not provide/,
+      /cannot load ".*late\.js"\..* static `import`/,
     );
   },
 );
