@@ -10,7 +10,7 @@ import "core-js/actual/iterator/filter.js";
 import "core-js/actual/iterator/find.js";
 import "core-js/actual/iterator/flat-map.js";
 import "core-js/actual/iterator/for-each.js";
-import "core-js/actual/iterator/from.js";
+import "core-js/es/iterator/from.js";
 import "core-js/actual/iterator/map.js";
 import "core-js/actual/iterator/reduce.js";
 import "core-js/actual/iterator/some.js";

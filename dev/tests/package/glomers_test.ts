@@ -17,7 +17,11 @@ import { escapeInlineScript, runDeno } from "@glomers/bundles";
 import { linesOf } from "@glomers/common";
 import manifest from "../../../package.json" with { type: "json" };
 import { needs } from "@glomers/test-support";
-import { testReadmeExample, testRunners } from "./test_runners.ts";
+import {
+  testFootprint,
+  testReadmeExample,
+  testRunners,
+} from "./test_runners.ts";
 
 // cspell:ignore bnonlinearizable
 
@@ -231,7 +235,9 @@ for (
 }
 
 testPackage("glomers/testing works in each test runner", async (test) => {
-  await testRunners(test, await projects.fromArchive());
+  const project = await projects.fromArchive();
+  await testRunners(test, project);
+  await test.step("footprint", () => testFootprint(project));
 });
 
 testPackage("a killed command leaves no process running", async (test) => {

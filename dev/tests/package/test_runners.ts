@@ -12,6 +12,12 @@ const DENO_TEST = `"${Deno.execPath()}" test --allow-read --no-check`;
 
 /** A set that sends each element once, and never awaits the reply. */
 const NODE = `import { json, message, type Node } from "glomers";
+import { createRequire } from "node:module";
+import process from "node:process";
+import { PassThrough } from "node:stream";
+createRequire(import.meta.url)("./package.json");
+new PassThrough().write("not stdout");
+process.stderr.write("");
 const copy = message("copy", { element: json }, {});
 const seen = new Set<unknown>();
 export default function set(node: Node): void {
@@ -97,6 +103,34 @@ test("set", scenario);`,
     results.add(/RESULT.*/.exec(out)?.[0] ?? assert.fail(out));
   }
   assert.equal(results.size, 1, [...results].join("\n"));
+}
+
+/** Fake timers that Vitest undoes by restoring the class that it saved first. */
+const DATES_IN_VITEST = `import { TestCluster } from "glomers/testing";
+import { expect, test, vi } from "vitest";
+test("dates", async () => {
+  const Permanent = Date;
+  for (const fake of [() => vi.setSystemTime(0), () => vi.useFakeTimers({ now: 0 })]) {
+    fake();
+    expect(+new Date()).toBe(0);
+    let inNode;
+    await new TestCluster(() => void (inNode = +new Date())).ready();
+    expect(inNode).toBeGreaterThan(0);
+    vi.useRealTimers();
+    expect(Date).toBe(Permanent);
+    expect(new Date().constructor).toBe(Date);
+  }
+});`;
+
+/** Checks what a test can notice of the import. Vitest must be installed. */
+export async function testFootprint(project: UserProject): Promise<void> {
+  const script = Deno.readTextFileSync(`${import.meta.dirname}/footprint.mjs`);
+  await project.write("footprint.mjs", script);
+  for (const runtime of ["node", `"${Deno.execPath()}" run --allow-all`]) {
+    await project.succeed(`${runtime} footprint.mjs`);
+  }
+  await project.write("dates.test.mjs", DATES_IN_VITEST);
+  await project.succeed("npx vitest run --testTimeout 600000 dates.test.mjs");
 }
 
 /** Runs the README's test on a copy of our solution. */

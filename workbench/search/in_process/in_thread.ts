@@ -134,7 +134,7 @@ async function runThread(
 }
 
 function errorOf(
-  { name, message, failure, replay }: ErrorData,
+  { name, message, stack, cause, failure, replay }: ErrorData,
   workload: unknown,
 ): Error {
   if (failure !== undefined) {
@@ -143,9 +143,13 @@ function errorOf(
       replay: replay && { workload, ...replay } as SimulateOptions,
     });
   }
-  return name === "TypeError"
-    ? new TypeError(message)
-    : Object.assign(new Error(message), { name });
+  const options = cause && { cause: errorOf(cause, workload) };
+  const error = name === "TypeError"
+    ? new TypeError(message, options)
+    : Object.assign(new Error(message, options), { name });
+  // The thread's frames show the origin, and this one's are only message passing.
+  error.stack = stack ?? error.stack;
+  return error;
 }
 
 function stuckError({ run }: SeedJob, seconds: number, loop: unknown): Error {

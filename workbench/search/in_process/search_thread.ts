@@ -15,9 +15,15 @@ import {
 
 const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
 
-function dataOf(error: unknown): ErrorData {
-  const { name, message } = error instanceof Error ? error : Error(`${error}`);
-  if (!(error instanceof SimulationError)) return { name, message };
+/** @param outer the errors that this one has caused, which may include itself */
+function dataOf(error: unknown, outer: readonly unknown[] = []): ErrorData {
+  if (!(error instanceof Error)) return { name: "Error", message: `${error}` };
+  const { name, message, stack, cause } = error;
+  if (!(error instanceof SimulationError)) {
+    const hasCause = cause !== undefined && !outer.includes(cause);
+    const copy = hasCause ? dataOf(cause, [...outer, error]) : undefined;
+    return { name, message, stack, cause: copy };
+  }
   // A custom workload has functions, so the test inserts its own option.
   const { replay: { workload: _, ...replay } = {}, ...failure } = error.failure;
   return { name, message, failure, ...error.failure.replay && { replay } };

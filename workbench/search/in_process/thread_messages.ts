@@ -23,6 +23,8 @@ export interface ThreadRequest {
 export interface ErrorData {
   readonly name: string;
   readonly message: string;
+  readonly stack?: string;
+  readonly cause?: ErrorData;
   readonly failure?: Omit<SimulationError["failure"], "replay">;
   /** The options of the failure's replay, without its workload. */
   readonly replay?: Options;

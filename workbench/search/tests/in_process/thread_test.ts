@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { inspect } from "node:util";
 import { needs } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { fuzz, simulate } from "../../api/testing.ts";
@@ -148,5 +149,49 @@ Deno.test(
       runs: 5,
     });
     assert.deepEqual([saved.isOutdated, runs], [true, saved.runs]);
+  },
+);
+
+Deno.test(
+  "thread: an error keeps its stack and its cause",
+  SLOW,
+  async () => {
+    using file = programFile(echoSource(""));
+    using folder = folderWith({
+      "workload.js": `export default {
+        name: "broken", rpcs: [], clients: "", checked: "",
+        create() { throw new Error("outer", { cause: new RangeError("inner") }); },
+      };`,
+    });
+    const workload = pathToFileURL(join(folder.path, "workload.js"));
+    await assert.rejects(simulate(file.url, { workload }), (error: Error) => {
+      const chain = inspect(error, { depth: 5 });
+      assert.match(chain, /workload\.js:3[^]*RangeError.*inner/);
+      return true;
+    });
+  },
+);
+
+Deno.test(
+  "thread: only a write to stdout is output, and a constant global is the node's own",
+  SLOW,
+  async () => {
+    const imports = `import process from "node:process";
+      import { PassThrough } from "node:stream";
+      Object.defineProperty(globalThis, "APP", { value: {}, configurable: false });`;
+    using quiet = programFile(echoSource(
+      `new PassThrough().write("text\\n");
+      process.stderr.write("");
+      node.assert((globalThis.APP.owner ??= node.id) === node.id);`,
+      imports,
+    ));
+    await simulate(quiet.url, { ...ECHO, nodeCount: 3 });
+    using noisy = programFile(
+      echoSource('process.stdout.write("text\\n");', imports),
+    );
+    await assert.rejects(
+      simulate(noisy.url, { ...ECHO, shrinkRuns: 0 }),
+      /stdout/,
+    );
   },
 );

@@ -41,7 +41,9 @@ export function replace(
   const real: unknown = Reflect.get(owner, name);
   const descriptor = { configurable: true, writable: true, value };
   Object.defineProperty(owner, name, descriptor);
-  if (typeof real !== "function" || !Object.hasOwn(real, "prototype")) return;
+  const isClass = typeof real === "function" &&
+    Object.hasOwn(real, "prototype") && /^[A-Z]/.test(String(name));
+  if (!isClass) return;
   Object.defineProperty(real.prototype, "constructor", descriptor);
 }
 

@@ -5,7 +5,8 @@
  * @module
  */
 import fs from "node:fs";
-import { currentScope } from "../globals/node_scope.ts";
+import { createRequire } from "node:module";
+import { currentScope, outsideScopes } from "../globals/node_scope.ts";
 import { guardedCalls } from "./web_guard.ts";
 
 /** The functions of Deno and Node.js whose first argument is a path. */
@@ -38,4 +39,13 @@ export function guardFiles(): void {
       Reflect.set(owner, name, guardedCalls(real, describe, INSTEAD));
     }
   }
+  if (globalThis.Deno === undefined) allowRequiredJson();
+}
+
+/** Lets Node.js read a required JSON file, which is an import and not data. */
+function allowRequiredJson(): void {
+  const { extensions } = createRequire(import.meta.url);
+  const load = extensions[".json"];
+  extensions[".json"] = (module, file) =>
+    outsideScopes(() => load(module, file));
 }
