@@ -9,7 +9,7 @@ import { show } from "../formats/format.ts";
 import {
   isDuplicateKey,
   statedMeaning,
-} from "../normalize/database_meanings.ts";
+} from "../sql/reading/database_meanings.ts";
 import { type Meaning } from "../normalize/mapping.ts";
 import { type RuleContext } from "../normalize/operation.ts";
 import {

@@ -34,8 +34,8 @@ import {
 import { canCheckStandard } from "./standard_pipeline.ts";
 import { standardReadings } from "../questions/standard_readings.ts";
 import { Mapping } from "../normalize/mapping.ts";
-import { NO_IDS, proposeEntries } from "../normalize/records/sql_proposal.ts";
-import { SAMPLE_SIZE } from "../normalize/records/sql_refusal.ts";
+import { NO_IDS, proposeEntries } from "../sql/reading/proposal.ts";
+import { SAMPLE_SIZE } from "../sql/reading/refusal.ts";
 
 /** The names of the formats that a user may select. */
 export const formatNames: readonly string[] = [...formats, textLines].map((

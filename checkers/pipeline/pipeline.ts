@@ -32,7 +32,7 @@ import {
   type OpenReadings,
   withQuestions,
 } from "../questions/questions.ts";
-import { checkerFor } from "../questions/sql/checker.ts";
+import { checkerFor } from "../sql/judging/checker.ts";
 import { explainRealTime } from "./real_time_notes.ts";
 import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../models/unchecked.ts";

@@ -15,7 +15,7 @@ import {
   signalsOf,
   unusedOf,
 } from "../normalize/records/parts.ts";
-import { type Statement } from "../normalize/records/sql_words.ts";
+import { type Statement } from "../sql/reading/words.ts";
 import { stepsIn } from "../normalize/rules/steps.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 

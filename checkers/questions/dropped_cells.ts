@@ -12,7 +12,7 @@ import {
 import { meaningOfWord } from "../normalize/outcome_words.ts";
 import { fieldOf, type RecordParts } from "../normalize/records/parts.ts";
 import { type RecordedOperation } from "../normalize/records/recording.ts";
-import { type Statement } from "../normalize/records/sql_words.ts";
+import { type Statement } from "../sql/reading/words.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 import {
   isNothing,

@@ -22,12 +22,16 @@ import {
   type RecordedOperation,
   type Style,
 } from "./recording.ts";
-import { sqlTextError } from "./sql_text.ts";
-import { withReply, writesObjects } from "./sql_replies.ts";
-import { type Statement, withSqlOutcome } from "./sql_words.ts";
-import { asStatement, groupStatements, requireGrouping } from "./statements.ts";
+import { sqlTextError } from "../../sql/reading/text.ts";
+import { withReply, writesObjects } from "../../sql/reading/replies.ts";
+import { type Statement, withSqlOutcome } from "../../sql/reading/words.ts";
+import {
+  asStatement,
+  groupStatements,
+  requireGrouping,
+} from "../../sql/reading/statements.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
-import { testedProposal } from "./sql_refusal.ts";
+import { testedProposal } from "../../sql/reading/refusal.ts";
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {

@@ -6,7 +6,7 @@
  */
 import { type Role } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
-import { type ErrorMeaning } from "../database_meanings.ts";
+import { type ErrorMeaning } from "../../sql/reading/database_meanings.ts";
 import { type OpType } from "../../history.ts";
 
 /** A field that provides evidence about an operation's outcome. */

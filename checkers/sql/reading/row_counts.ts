@@ -6,24 +6,20 @@
  * @module
  */
 import { canonicalJson, countLeading } from "@glomers/common";
-import { fold } from "../formats/field_names.ts";
-import { type Assumptions } from "../normalize/assumptions.ts";
-import { statedMeaning } from "../normalize/database_meanings.ts";
-import { isSqlText } from "../normalize/records/sql_text.ts";
-import { type Mapping } from "../normalize/mapping.ts";
+import { fold } from "../../formats/field_names.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import { statedMeaning } from "./database_meanings.ts";
+import { isSqlText } from "./text.ts";
+import { type Mapping } from "../../normalize/mapping.ts";
 import {
   plainOutcomeOf,
   transactionEnd,
   transactionStart,
-} from "../normalize/records/sessions.ts";
-import { spareCellsIn } from "../normalize/records/sql_columns.ts";
-import {
-  accessesData,
-  isSuccessfulAccess,
-  type Statement,
-} from "../normalize/records/sql_words.ts";
-import { identityOf, isNothing, looseText } from "../normalize/values.ts";
-import { countIn, type Report } from "./reports.ts";
+} from "./sessions.ts";
+import { spareCellsIn } from "./columns.ts";
+import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
+import { identityOf, isNothing, looseText } from "../../normalize/values.ts";
+import { countIn, type Report } from "../../observations/reports.ts";
 
 const CREATES = /^(insert|upsert|replace|merge)$/i;
 export const DELETES = /^(d|del|delete|remove)$/i;

@@ -14,7 +14,7 @@ import {
   type InterpretedHistory,
   withEntries,
 } from "../../normalize/records/interpret.ts";
-import { spareCellsIn } from "../../normalize/records/sql_columns.ts";
+import { spareCellsIn } from "../reading/columns.ts";
 import { type CheckResult } from "../../result.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
 import { EXPLANATIONS, type Hint } from "./explanations.ts";

@@ -11,18 +11,15 @@ import {
   plainOutcomeOf,
   transactionEnd,
   transactionStart,
-} from "../../normalize/records/sessions.ts";
-import {
-  accessesData,
-  type Statement,
-} from "../../normalize/records/sql_words.ts";
+} from "../reading/sessions.ts";
+import { accessesData, type Statement } from "../reading/words.ts";
 import {
   identityOf,
   isBlank,
   isNothing,
   numberText,
 } from "../../normalize/values.ts";
-import { DELETES } from "../../observations/row_counts.ts";
+import { DELETES } from "../reading/row_counts.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
 
 /** The result of a `SELECT`, or the previous value that a write reported. */

@@ -5,15 +5,15 @@
  */
 import { HistoryError } from "../../formats/format.ts";
 import { type Records } from "../../formats/read.ts";
-import { type Reading, ReadingsError } from "../advice.ts";
+import { type Reading, ReadingsError } from "../../normalize/advice.ts";
 import {
   asFlags,
   type Mapping,
   MappingError,
   UnmappedError,
-} from "../mapping.ts";
-import { proposeEntries } from "./sql_proposal.ts";
-import { type Statement } from "./sql_words.ts";
+} from "../../normalize/mapping.ts";
+import { proposeEntries } from "./proposal.ts";
+import { type Statement } from "./words.ts";
 
 interface Interpreted {
   readonly statements?: readonly Statement[];

@@ -8,12 +8,8 @@
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
-import { type RecordParts, signalsOf } from "./parts.ts";
-import {
-  accessesData,
-  isSuccessfulAccess,
-  type Statement,
-} from "./sql_words.ts";
+import { type RecordParts, signalsOf } from "../../normalize/records/parts.ts";
+import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
 
 /** The statements of one transaction. */

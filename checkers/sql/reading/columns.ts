@@ -7,14 +7,23 @@
 import { sameJson } from "@glomers/common";
 import { hintOf, reportRoleOfName } from "../../formats/field_names.ts";
 import { COMMAND_TAG } from "../../observations/reports.ts";
-import { unknownField } from "../advice.ts";
-import { type Mapping, MappingError } from "../mapping.ts";
-import { isBlank, isCollection, isNothing, looseText } from "../values.ts";
-import { fieldOf, type RecordParts, unusedOf } from "./parts.ts";
-import { accessesData, type Statement } from "./sql_words.ts";
-import { isSqlText } from "./sql_text.ts";
-import { unusedFields } from "./suggestions.ts";
-import { errorsIn, textsOf } from "../database_meanings.ts";
+import { unknownField } from "../../normalize/advice.ts";
+import { type Mapping, MappingError } from "../../normalize/mapping.ts";
+import {
+  isBlank,
+  isCollection,
+  isNothing,
+  looseText,
+} from "../../normalize/values.ts";
+import {
+  fieldOf,
+  type RecordParts,
+  unusedOf,
+} from "../../normalize/records/parts.ts";
+import { accessesData, type Statement } from "./words.ts";
+import { isSqlText } from "./text.ts";
+import { unusedFields } from "../../normalize/records/suggestions.ts";
+import { errorsIn, textsOf } from "./database_meanings.ts";
 
 const ERROR_NAME = /^(?!last|prev).*(err|exc|fail|state|code|msg|message)/i;
 const WRITE = /^(insert|update|upsert)$/i;

@@ -8,9 +8,9 @@ import {
   plainOutcomeOf,
   transactionEnd,
   transactionStart,
-} from "../../normalize/records/sessions.ts";
-import { type SpareCell } from "../../normalize/records/sql_columns.ts";
-import { type Statement } from "../../normalize/records/sql_words.ts";
+} from "../reading/sessions.ts";
+import { type SpareCell } from "../reading/columns.ts";
+import { type Statement } from "../reading/words.ts";
 import {
   isCollection,
   isNothing,

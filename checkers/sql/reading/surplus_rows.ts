@@ -6,12 +6,12 @@
  */
 // cspell:ignore pkey
 import { canonicalJson } from "@glomers/common";
-import { type Assumptions } from "../normalize/assumptions.ts";
-import { isDuplicateKey, textsOf } from "../normalize/database_meanings.ts";
-import { signalsOf } from "../normalize/records/parts.ts";
-import { type Statement } from "../normalize/records/sql_words.ts";
-import { isNothing } from "../normalize/values.ts";
-import { type Report } from "./reports.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import { isDuplicateKey, textsOf } from "./database_meanings.ts";
+import { signalsOf } from "../../normalize/records/parts.ts";
+import { type Statement } from "./words.ts";
+import { isNothing } from "../../normalize/values.ts";
+import { type Report } from "../../observations/reports.ts";
 
 const NEEDS_ROW = /^(update|delete)$/i;
 const PRIMARY_KEY = /for key '(\w+\.)?PRIMARY'|_pkey"/;

@@ -11,19 +11,19 @@ import {
   roleOfName,
 } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
-import { type Mapping } from "../mapping.ts";
+import { type Mapping } from "../../normalize/mapping.ts";
 import {
   isBlank,
   isCollection,
   isScalar,
   looseText,
   numberText,
-} from "../values.ts";
-import { isErrorCell } from "./sql_columns.ts";
-import { hasParameter, ROWS_FIELD } from "./sql_results.ts";
-import { isSqlText } from "./sql_text.ts";
-import { CODE_FIELD } from "./sql_words.ts";
-import { meaningOfWord } from "../outcome_words.ts";
+} from "../../normalize/values.ts";
+import { isErrorCell } from "./columns.ts";
+import { hasParameter, ROWS_FIELD } from "./results.ts";
+import { isSqlText } from "./text.ts";
+import { CODE_FIELD } from "./words.ts";
+import { meaningOfWord } from "../../normalize/outcome_words.ts";
 
 /** The entry for a log without a column of transaction IDs. */
 export const NO_IDS = "transaction=none";

@@ -6,13 +6,13 @@
  */
 import { HistoryError } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { settleRowCounts } from "../../observations/row_counts.ts";
-import { statementReports } from "../../observations/statement_writes.ts";
-import { statedMeaning } from "../database_meanings.ts";
-import { type Mapping, UnmappedError } from "../mapping.ts";
-import { type Assumptions } from "../assumptions.ts";
-import { isWholeOperation } from "./pairing.ts";
-import { type RecordParts, signalsOf } from "./parts.ts";
+import { settleRowCounts } from "./row_counts.ts";
+import { statementReports } from "./statement_writes.ts";
+import { statedMeaning } from "./database_meanings.ts";
+import { type Mapping, UnmappedError } from "../../normalize/mapping.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import { isWholeOperation } from "../../normalize/records/pairing.ts";
+import { type RecordParts, signalsOf } from "../../normalize/records/parts.ts";
 import {
   completionOf,
   type EventId,
@@ -21,7 +21,7 @@ import {
   operationOf,
   type OrderedEvents,
   type RecordedOperation,
-} from "./recording.ts";
+} from "../../normalize/records/recording.ts";
 import {
   commitsWithoutBegin,
   groupSession,
@@ -38,19 +38,19 @@ import {
   requireColumns,
   requireErrors,
   requireValues,
-} from "./sql_columns.ts";
-import { Commits, reportRemainder } from "./sql_errors.ts";
-import { type SqlTransaction, transactionOf } from "./sql_transaction.ts";
+} from "./columns.ts";
+import { Commits, reportRemainder } from "./errors.ts";
+import { type SqlTransaction, transactionOf } from "./transaction.ts";
 import {
   accessesData,
   isSuccessfulAccess,
   parseStatement,
   type Statement,
-} from "./sql_words.ts";
-import { missingInterval } from "./suggestions.ts";
-import { type Decoder } from "./decoder.ts";
-import { readResults } from "./sql_results.ts";
-import { surplusReports } from "../../observations/surplus_rows.ts";
+} from "./words.ts";
+import { missingInterval } from "../../normalize/records/suggestions.ts";
+import { type Decoder } from "../../normalize/records/decoder.ts";
+import { readResults } from "./results.ts";
+import { surplusReports } from "./surplus_rows.ts";
 import { hintOf } from "../../formats/field_names.ts";
 
 /** Operations that are paired and ordered. */

@@ -7,26 +7,18 @@ import { canonicalJson, sameJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { type Report } from "../../observations/reports.ts";
-import { placeReports } from "../../observations/statement_writes.ts";
+import { placeReports } from "./statement_writes.ts";
 import { type TimedAccess } from "../../txn/statement_times.ts";
 import { isPair } from "../../util/keyed.ts";
-import { type Assumptions } from "../assumptions.ts";
-import { asFlags } from "../mapping.ts";
-import { isNothing } from "../values.ts";
-import { isListOfSteps } from "./pairing.ts";
-import { type RecordParts } from "./parts.ts";
-import { type RecordedOperation } from "./recording.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import { asFlags } from "../../normalize/mapping.ts";
+import { isNothing } from "../../normalize/values.ts";
+import { isListOfSteps } from "../../normalize/records/pairing.ts";
+import { type RecordParts } from "../../normalize/records/parts.ts";
+import { type RecordedOperation } from "../../normalize/records/recording.ts";
 import { isAbort, isEnding } from "./sessions.ts";
-import {
-  type Commits,
-  isSurvived,
-  requirePossibleCommit,
-} from "./sql_errors.ts";
-import {
-  accessesData,
-  isSuccessfulAccess,
-  type Statement,
-} from "./sql_words.ts";
+import { type Commits, isSurvived, requirePossibleCommit } from "./errors.ts";
+import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
 
 const NO_ROWS = "A statement that changed no rows is not read as a write.";

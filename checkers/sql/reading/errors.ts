@@ -3,13 +3,18 @@
  *
  * @module
  */
-import { type Assumptions } from "../assumptions.ts";
-import { ANY_WORD, asFlags, type Database, UnmappedError } from "../mapping.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import {
+  ANY_WORD,
+  asFlags,
+  type Database,
+  UnmappedError,
+} from "../../normalize/mapping.ts";
 import { isAbort, isCertainAbort } from "./sessions.ts";
-import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
-import { signalsOf } from "./parts.ts";
-import { meaningOfWord, topicOf } from "../outcome_words.ts";
-import { textsOf } from "../database_meanings.ts";
+import { isSuccessfulAccess, type Statement } from "./words.ts";
+import { signalsOf } from "../../normalize/records/parts.ts";
+import { meaningOfWord, topicOf } from "../../normalize/outcome_words.ts";
+import { textsOf } from "./database_meanings.ts";
 
 /** An error whose effect on a transaction had to be assumed. */
 interface Doubt {

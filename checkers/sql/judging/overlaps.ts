@@ -4,8 +4,8 @@
  * @module
  */
 import { stringifyJson } from "@glomers/common";
-import { plainOutcomeOf } from "../../normalize/records/sessions.ts";
-import { type Statement } from "../../normalize/records/sql_words.ts";
+import { plainOutcomeOf } from "../reading/sessions.ts";
+import { type Statement } from "../reading/words.ts";
 import { type Row } from "./rows.ts";
 
 const commitOf = ({ transaction }: Statement): Statement =>

@@ -11,8 +11,8 @@ import {
   type Mapping,
   type Meaning,
   UnmappedError,
-} from "./mapping.ts";
-import { isCollection, isNothing, looseText } from "./values.ts";
+} from "../../normalize/mapping.ts";
+import { isCollection, isNothing, looseText } from "../../normalize/values.ts";
 
 /** The effect of an SQL error. */
 export interface ErrorMeaning {

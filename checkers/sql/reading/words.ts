@@ -6,14 +6,18 @@
 // cspell:ignore tran starttran sqlcode pgcode errornumber errcodes
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
-import { type Assumptions } from "../assumptions.ts";
-import { errorsIn, statedMeaning, textsOf } from "../database_meanings.ts";
-import { ANY_WORD, type Mapping } from "../mapping.ts";
-import { meaningOfWord } from "../outcome_words.ts";
-import { evidenceOf, type SignalReading } from "../signals.ts";
-import { isNothing } from "../values.ts";
-import { type RecordParts, type Signal, signalsOf } from "./parts.ts";
-import { type RecordedOperation } from "./recording.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
+import { errorsIn, statedMeaning, textsOf } from "./database_meanings.ts";
+import { ANY_WORD, type Mapping } from "../../normalize/mapping.ts";
+import { meaningOfWord } from "../../normalize/outcome_words.ts";
+import { evidenceOf, type SignalReading } from "../../normalize/signals.ts";
+import { isNothing } from "../../normalize/values.ts";
+import {
+  type RecordParts,
+  type Signal,
+  signalsOf,
+} from "../../normalize/records/parts.ts";
+import { type RecordedOperation } from "../../normalize/records/recording.ts";
 import { type Cells, COMMAND_TAG } from "../../observations/reports.ts";
 import { checkpoint } from "../../util/checkpoint.ts";
 
@@ -48,7 +52,7 @@ export interface Statement extends RecordedOperation {
   readonly outcome: "ok" | "fail" | "info" | "unclear";
   /** The outcome that `--map` gives to a transaction with this statement's error. */
   readonly stated: "ok" | "fail" | "info" | undefined;
-  /** The value that was read or written, or null. `sql_results.ts` sets these three. */
+  /** The value that was read or written, or null. `results.ts` sets these three. */
   value: unknown;
   /** The number of rows that were returned or changed, if the log has it. */
   count: number | undefined;

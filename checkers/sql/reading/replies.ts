@@ -5,13 +5,17 @@
  */
 import { fold, reportRoleOfName } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
-import { Assumptions } from "../assumptions.ts";
-import { type Mapping } from "../mapping.ts";
-import { isNothing, isRecord } from "../values.ts";
-import { Decoder } from "./decoder.ts";
-import { fieldOf, type RecordParts, signalsOf } from "./parts.ts";
-import { READ } from "./sql_words.ts";
-import { ROWS_FIELD } from "./sql_results.ts";
+import { Assumptions } from "../../normalize/assumptions.ts";
+import { type Mapping } from "../../normalize/mapping.ts";
+import { isNothing, isRecord } from "../../normalize/values.ts";
+import { Decoder } from "../../normalize/records/decoder.ts";
+import {
+  fieldOf,
+  type RecordParts,
+  signalsOf,
+} from "../../normalize/records/parts.ts";
+import { READ } from "./words.ts";
+import { ROWS_FIELD } from "./results.ts";
 
 /** Checks whether statements write objects, which results may then be too. */
 export function writesObjects(

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Statement } from "../normalize/records/sql_words.ts";
-import { type Report } from "./reports.ts";
+import { type Statement } from "./words.ts";
+import { type Report } from "../../observations/reports.ts";
 import { canonicalJson } from "@glomers/common";
-import { checkpoint } from "../util/checkpoint.ts";
+import { checkpoint } from "../../util/checkpoint.ts";
 
 /** Returns the report of each successful write. */
 export function statementReports(

@@ -16,14 +16,14 @@ import {
   countIn,
   type ReportedField,
 } from "../../observations/reports.ts";
-import { ReadingsError } from "../advice.ts";
-import { type Assumptions } from "../assumptions.ts";
+import { ReadingsError } from "../../normalize/advice.ts";
+import { type Assumptions } from "../../normalize/assumptions.ts";
 import {
   ANY_WORD,
   type Mapping,
   MappingError,
   UnmappedError,
-} from "../mapping.ts";
+} from "../../normalize/mapping.ts";
 import {
   isBlank,
   isCollection,
@@ -31,9 +31,9 @@ import {
   isZeroValue,
   looseText,
   numberText,
-} from "../values.ts";
-import { fieldOf, unusedOf } from "./parts.ts";
-import { isSuccessfulAccess, type Statement } from "./sql_words.ts";
+} from "../../normalize/values.ts";
+import { fieldOf, unusedOf } from "../../normalize/records/parts.ts";
+import { isSuccessfulAccess, type Statement } from "./words.ts";
 
 /** The names under which drivers return rows. */
 export const ROWS_FIELD = /^(rows?|records?|recordset)$/;
