@@ -408,7 +408,9 @@ function checkCommand(page: string, line: readonly string[]): void {
   const [program, command, ...args] = withScripts(page, line);
   const { tasks } = JSON.parse(read("deno.json"));
   if (["chmod", "ln", "mkdir"].includes(program)) return;
-  if (program === "cp") return void Deno.statSync(new URL(command, root));
+  if (program === "cp" || program === "python3") {
+    return void Deno.statSync(new URL(command, root));
+  }
   if (program === "go") return void assert.equal(command, "build");
   if (program.endsWith("maelstrom")) {
     return assert.match(command, /^(test|serve)$/);
@@ -603,6 +605,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "dry-run",
     "set-version",
     "allow-slow-types",
+    "unstable-detect-cjs",
     "version",
     "global",
     "allow-all",
