@@ -33,3 +33,34 @@ export function recorder(path: string) {
     }
   };
 }
+
+/** The steps of one transaction, for the model `rw-register`. */
+export interface Transaction {
+  /** Notes the version that a read found, or null for a missing row. */
+  read(key: unknown, version: unknown): void;
+  /** Returns a new version to store. Call this before you send the write. */
+  write(key: unknown): number;
+}
+
+/** Returns a function like `perform`, for code that runs and commits a transaction. */
+export function transactions(perform: ReturnType<typeof recorder>) {
+  let lastVersion = 0;
+  return async (
+    process: number,
+    call: (transaction: Transaction) => Promise<unknown>,
+  ): Promise<boolean> => {
+    const steps: unknown[][] = [];
+    const transaction: Transaction = {
+      read: (key, version) => void steps.push(["r", key, version ?? null]),
+      write(key) {
+        steps.push(["w", key, ++lastVersion]);
+        return lastVersion;
+      },
+    };
+    const run = () => call(transaction).then(() => steps);
+    const isKnown = await perform(process, "txn", steps, run);
+    // After a timeout, the code may go on. An unrecorded step then throws.
+    Object.freeze(steps);
+    return isKnown;
+  };
+}

@@ -1,6 +1,7 @@
 """Records concurrent transactions through Python's DB-API, for `check`.
 
 Usage: python3 sql_log.py LOG.jsonl
+Check it with: glomers check LOG.jsonl --database sqlite --initial null
 For another database, change the driver, `connect` and the placeholders.
 """
 
@@ -29,10 +30,10 @@ def connect():
     return sqlite3.connect(f"{folder.name}/test.db", isolation_level=None)
 
 
-def execute(cursor, transaction, op, key=None):
+def execute(cursor, session, op, key=None):
     """Runs and records one statement, and returns whether it succeeded."""
     value = next(numbers) if op in ("INSERT", "UPDATE") else None
-    record = {**transaction, "op": op, "key": key, "value": value}
+    record = {"session": session, "op": op, "key": key, "value": value}
     record["start_ns"] = time.monotonic_ns()
     try:
         cursor.execute(SQL.get(op, op), record)
@@ -49,11 +50,10 @@ def execute(cursor, transaction, op, key=None):
 def client(session):
     cursor = connect().cursor()
     for _ in range(50):
-        transaction = {"session": session, "txn_id": next(numbers)}
         steps = [(random.choice(list(SQL)), random.randrange(5)) for _ in range(3)]
         for step in [("BEGIN",), *steps, ("COMMIT",)]:
-            if not execute(cursor, transaction, *step):
-                execute(cursor, transaction, "ROLLBACK")
+            if not execute(cursor, session, *step):
+                execute(cursor, session, "ROLLBACK")
                 break
 
 

@@ -58,6 +58,7 @@ export function* possibleCommits(
 export const steps: Rule = {
   name: "steps",
   apply(context, assume) {
+    requireKnownSteps(context.operations);
     for (const operation of context.operations) {
       const { schema, argument, result } = operation;
       if (schema.asStep !== undefined) {
@@ -77,6 +78,29 @@ export const steps: Rule = {
     );
   },
 };
+
+/**
+ * Rejects a history whose steps are known only from the completions, if one of
+ * those is missing. A read of that transaction's writes would seem to be garbage.
+ */
+function requireKnownSteps(operations: readonly RuleOperation[]): void {
+  const lengthOf = (steps: unknown) =>
+    Array.isArray(steps) ? steps.length : undefined;
+  const empty = operations.filter(({ schema, argument }) =>
+    schema.kind === "transaction" && lengthOf(argument) === 0
+  );
+  const open = empty.find(({ outcome, result }) =>
+    outcome !== "ok" && outcome !== "fail" && lengthOf(result) === undefined
+  );
+  if (open === undefined || !empty.some(({ result }) => lengthOf(result))) {
+    return;
+  }
+  throw refusal(
+    open,
+    `the ${open.f} may have committed, but neither its invocation nor a completion ` +
+      "lists its steps. Record an info event with the steps that it had begun",
+  );
+}
 
 /**
  * Checks whether a transaction's invocation and completion both list its steps
@@ -135,8 +159,16 @@ class StepReader {
     const { argument, result, outcome } = operation;
     const isOk = outcome === "ok";
     const isRead = ([name]: TransactionStep) => reads.includes(name);
-    const invoked = this.#stepsOf(argument);
-    const completed = result === argument ? invoked : this.#stepsOf(result);
+    const requested = this.#stepsOf(argument);
+    const completed = result === argument ? requested : this.#stepsOf(result);
+    const isInteractive = requested?.length === 0 && Boolean(completed?.length);
+    if (isInteractive) {
+      this.assume(
+        "A transaction that was invoked without steps has those of its completion.",
+        operation,
+      );
+    }
+    const invoked = isInteractive ? undefined : requested;
     const steps = invoked ?? completed;
     if (steps === undefined) return this.#refuseUnlessFailed();
     if (isOk) this.#checkCompletion(steps, completed, isRead);

@@ -25,17 +25,22 @@ function shell(
 const CHECK = `"${RUN_SH}" check --database sqlite --initial null --no-report`;
 
 Deno.test(
-  "check: the example's live log is valid by the command of one refusal",
+  "check: the live logs of both SQLite examples are valid without --map",
   needs("slow", "python3"),
   () => {
     using folder = folderWith({});
-    const record =
-      `python3 "${INSTALLATION}examples/recorder/sql_log.py" log.jsonl`;
-    const refusal = shell(`${record} && ${CHECK} log.jsonl`, folder.path).text;
-    const [command] = /^ .*--map transaction=txn_id$/m.exec(refusal) ??
-      assert.fail(refusal);
-    const { status, text } = shell(command, folder.path);
-    assert.equal(status, 0, text);
+    const commands = {
+      "sql_log.py": CHECK,
+      "transactions.py": `"${RUN_SH}" check --no-report`,
+    };
+    for (const [example, command] of Object.entries(commands)) {
+      const record = `python3 -B "${INSTALLATION}examples/recorder/${example}"`;
+      const { status, text } = shell(
+        `${record} log.jsonl && ${command} log.jsonl`,
+        folder.path,
+      );
+      assert.equal(status, 0, text);
+    }
   },
 );
 
