@@ -40,6 +40,8 @@ import {
 } from "../linearizability/models/register.ts";
 import { RegisterStarts } from "../linearizability/register_starts.ts";
 import { checkUnorderedQueue } from "../linearizability/unordered_queues.ts";
+import { say, type Sentence } from "../findings/sentence.ts";
+import { reported } from "../findings/stories.ts";
 import { type History } from "../history.ts";
 import { type CheckResult, combine } from "../result.ts";
 import {
@@ -55,6 +57,11 @@ import {
 } from "../observations/objects.ts";
 import * as schemas from "./schemas.ts";
 import { missingFences, withGaps } from "./unchecked.ts";
+
+const NO_LEASES =
+  say`The model assumes that no lease expires, so a lock is held until its release.`;
+const TWO_PERMITS =
+  say`The model assumes two permits, each of which is held until its release.`;
 
 const REGISTERS: Observable<RegisterOperation> = {
   model: registerModel,
@@ -111,17 +118,28 @@ const casRegister = defineChecker({
 /**
  * Returns a model definition that checks for linearizability against the given
  * sequential model. The definition has the same name as the sequential model.
+ *
+ * @param assumption a limit of the model, which each finding states
  */
 function linearizable<State, Operation>(
   model: HistoryModel<State, Operation>,
   about: string,
   schema: Checker["schema"],
+  assumption?: Sentence,
 ): Checker {
   return {
     name: model.name,
     about,
     schema,
-    check: (history) => checkLinearizability(history, model),
+    check(history) {
+      const result = checkLinearizability(history, model);
+      if (result.valid !== false || assumption === undefined) return result;
+      const findings = result.findings?.map((finding) => ({
+        ...finding,
+        remarks: [...finding.remarks ?? [], assumption],
+      }));
+      return { ...result, ...reported(findings ?? []) };
+    },
   };
 }
 
@@ -146,22 +164,26 @@ export const objectCheckers: readonly Checker[] = [
     mutex,
     "a lock that only one client can hold at a time",
     schemas.mutex,
+    NO_LEASES,
   ),
   linearizable(
     ownerAwareMutex,
     "a lock that only its holder can release",
     schemas.ownedLock,
+    NO_LEASES,
   ),
   linearizable(
     reentrantMutex(),
     "a lock that its holder can acquire twice",
     schemas.ownedLock,
+    NO_LEASES,
   ),
   withGaps(
     linearizable(
       fencedMutex(),
       "a lock that gives each holder a higher fencing token",
       schemas.fencedLock,
+      NO_LEASES,
     ),
     missingFences,
   ),
@@ -171,10 +193,16 @@ export const objectCheckers: readonly Checker[] = [
       "a lock with increasing fencing tokens that its holder can acquire twice " +
         "with the same token",
       schemas.fencedLock,
+      NO_LEASES,
     ),
     missingFences,
   ),
-  linearizable(semaphore(), "a semaphore with two permits", schemas.ownedLock),
+  linearizable(
+    semaphore(),
+    "a semaphore with two permits",
+    schemas.ownedLock,
+    TWO_PERMITS,
+  ),
   {
     ...linearizable(set, "a linearizable set", schemas.set),
     name: "linearizable-set",

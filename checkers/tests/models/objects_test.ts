@@ -182,6 +182,15 @@ Deno.test("objects: an unordered queue checks each value independently", () => {
   assert.deepEqual(details, { keyCount: 2, failures: [1] });
 });
 
+Deno.test("objects: a finding states the assumption of a lock or a semaphore", () => {
+  const explain = (name: string): string =>
+    verdict(name, cases[name].broken)?.findings?.[0].remarks?.flat().join() ??
+      "";
+  assert.match(explain("mutex"), /no lease expires/);
+  assert.match(explain("semaphore"), /two permits/);
+  assert.doesNotMatch(explain("stack"), /assumes/);
+});
+
 Deno.test("objects: an unknown function is rejected by name", () => {
   for (const { name } of objectCheckers) {
     if (name === "noop") continue;
