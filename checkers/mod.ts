@@ -45,6 +45,7 @@ export {
 export { type Limits } from "./linearizability/search/search.ts";
 export {
   type Anomaly,
+  type Answer,
   type CheckResult,
   type CycleStep,
   type Evidence,

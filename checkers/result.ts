@@ -143,6 +143,15 @@ export interface CheckResult {
    * proposes.
    */
   readonly suggestions?: readonly string[];
+  /** For a question, the flags of each of its answers. */
+  readonly answers?: readonly Answer[];
+}
+
+/** One answer to a question about a file. */
+export interface Answer {
+  /** A clause such as `If the table started empty`. */
+  readonly condition: string;
+  readonly flags: readonly string[];
 }
 
 /**
@@ -322,6 +331,7 @@ const UNWRITTEN: ReadonlySet<string> = new Set<keyof CheckResult>([
   "figures",
   "applied",
   "suggestions",
+  "answers",
 ]);
 
 /** Returns a result as it is stored, with its details at the top level. */

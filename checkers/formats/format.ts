@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type Answer } from "../result.ts";
 import { abridgeText } from "../findings/abridge.ts";
 import { stringifyJson } from "@glomers/common";
 
@@ -33,6 +34,8 @@ export class HistoryError extends Error {
    * message names the candidates.
    */
   readonly suggestions: readonly string[] = [];
+  /** The flags of each reading, if the error is a question with several answers. */
+  readonly answers: readonly Answer[] = [];
   /** Whether the message asks for entries of the `map` option. */
   readonly needsMapping: boolean = false;
 

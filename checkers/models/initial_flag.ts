@@ -6,6 +6,7 @@
  */
 import { type Flag } from "@glomers/flags";
 import { parseJson, stringifyJson } from "@glomers/common";
+import { type Answer } from "../result.ts";
 
 /** The option value that allows each key to have a different initial value. */
 export const ANY = "any";
@@ -56,4 +57,18 @@ export const initial: Flag<unknown> = {
     if (option === undefined) return "";
     return option === ANY ? ANY : stringifyJson(statedValue(option));
   },
+};
+
+/** Returns the answer that every key started with a value, or empty for null. */
+export const startingAt = (value: unknown): Answer => ({
+  condition: value === null
+    ? "If the keys started empty"
+    : `If every key started at ${stringifyJson(value)}`,
+  flags: ["--initial", initial.write(optionStating(value))],
+});
+
+/** The answer that the keys had values of their own. */
+export const STARTING_ANYWHERE: Answer = {
+  condition: "If the keys already had values",
+  flags: ["--initial", ANY],
 };

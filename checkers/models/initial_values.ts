@@ -12,7 +12,14 @@ import { quoted } from "@glomers/flags";
 import { stringifyJson } from "@glomers/common";
 import { type Inferred } from "../linearizability/initial_values.ts";
 import { type CheckResult } from "../result.ts";
-import { ANY, initial, optionStating, statedValue } from "./initial_flag.ts";
+import {
+  ANY,
+  initial,
+  optionStating,
+  STARTING_ANYWHERE,
+  startingAt,
+  statedValue,
+} from "./initial_flag.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** Functions that check one history under different initial values. */
@@ -80,11 +87,15 @@ export function unconfirmedStart(
   const condition = common === undefined
     ? "keys started with different values"
     : `the initial value was ${stringifyJson(common)}`;
-  return unknownResult(
+  const question = unknownResult(
     "unconfirmed-initial-value",
     `The history is valid only with ${flag}`,
     `The history is valid only if ${condition}. If that is true, add ${flag} ` +
       `to confirm it (in code: \`initial: ${stringifyJson(option)}\`).` +
       (violation === undefined ? "" : ` Otherwise it is invalid: ${violation}`),
   );
+  const confirmation = common === undefined
+    ? STARTING_ANYWHERE
+    : startingAt(common);
+  return { ...question, answers: [confirmation, startingAt(null)] };
 }

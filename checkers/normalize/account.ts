@@ -59,7 +59,8 @@ export function accountFor(context: RuleContext): Account {
     log.observe(describeUnused(dropped, "Some cells of these fields"));
   }
 
-  const isGrouped = fields.values().some((roles) => roles.has("transaction"));
+  const isGrouped = context.recording.statements !== undefined ||
+    fields.values().some((roles) => roles.has("transaction"));
   const areSingle = hasOnlySingleSteps(context);
   if (areSingle) {
     log.observe(

@@ -242,9 +242,12 @@ function isMeaning(word: string | undefined): word is Meaning {
   return MEANINGS.some((meaning) => meaning === word);
 }
 
+export const mapFlags = (...entries: readonly string[]): string[] =>
+  entries.flatMap((entry) => ["--map", entry]);
+
 /** Returns entries as flags that can be pasted into a shell. */
 export function asFlags(...entries: readonly string[]): string {
-  return quoted(entries.flatMap((entry) => ["--map", entry]));
+  return quoted(mapFlags(...entries));
 }
 
 /**

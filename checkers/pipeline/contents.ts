@@ -147,8 +147,9 @@ function needsNoIds(
     !mapping.database || mapping.transactionField ||
     checker && checker.name !== "rw-register"
   ) return false;
-  return proposeEntries(parsed.records().records.slice(0, SAMPLE_SIZE), mapping)
-    .join() === NO_IDS;
+  const sample = parsed.records().records.slice(0, SAMPLE_SIZE);
+  const entries = proposeEntries(sample, mapping);
+  return Array.isArray(entries) && entries.join() === NO_IDS;
 }
 
 /**

@@ -6,7 +6,12 @@
 import { findingsOf } from "../findings/from_prose.ts";
 import { unknownResult } from "../models/unknown_result.ts";
 import { type Ambiguity } from "../normalize/assumptions.ts";
-import { asFlags, type Mapping } from "../normalize/mapping.ts";
+import {
+  asFlags,
+  DATABASES,
+  mapFlags,
+  type Mapping,
+} from "../normalize/mapping.ts";
 import { type CheckResult } from "../result.ts";
 
 const DATABASE_FLAG = "--database postgres, mysql, mariadb or sqlite";
@@ -28,9 +33,8 @@ export function ambiguousResult(
   ambiguities: readonly Ambiguity[],
   mapping: Mapping,
 ): CheckResult {
-  const flags = asFlags(
-    ...ambiguities.map(({ entry, advice = entry }) => advice),
-  );
+  const advised = ambiguities.map(({ entry, advice = entry }) => advice);
+  const flags = asFlags(...advised);
   const violation = findingsOf(strict).at(0)?.details[0];
   const confirmations = ambiguities.flatMap(({ confirmation }) =>
     confirmation ?? []
@@ -59,9 +63,22 @@ export function ambiguousResult(
         : [`${otherwise} it is invalid: ${violation}`],
     ].join(" "),
   );
-  return isGuess || needsDatabase(ambiguities, mapping)
-    ? question
-    : { ...question, suggestions: ambiguities.map(({ entry }) => entry) };
+  if (needsDatabase(ambiguities, mapping)) {
+    const answers = DATABASES.map((name) => ({
+      condition: `If the database is ${name}`,
+      flags: ["--database", name],
+    }));
+    return { ...question, answers };
+  }
+  const suggestions = isGuess ? undefined : advised;
+  if (confirmations.length < ambiguities.length) {
+    return { ...question, suggestions };
+  }
+  const answers = [
+    { condition: "For the usual meaning", flags: mapFlags(...confirmations) },
+    { condition: "For the other meaning", flags: mapFlags(...advised) },
+  ];
+  return { ...question, suggestions, answers };
 }
 
 /** Adds a note to a valid verdict that rests on assumed meanings of errors. */

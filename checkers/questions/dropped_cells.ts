@@ -56,6 +56,10 @@ export function fieldsWithDroppedCells(
     const isStandard = parts.type !== undefined && fieldOf(parts, "f") === "f";
     for (const role of DATA_ROLES) {
       if (isNothing(parts[role]) || isStandard && role === "value") continue;
+      // An argument of 1, such as a difference, is no acknowledgment.
+      if (role === "input" && parts.input === 1 && !contains(used, 1)) {
+        dropped.add(fieldOf(parts, role));
+      }
       checkCell(fieldOf(parts, role), parts[role], used);
     }
     for (const name in parts.unused) {

@@ -11,7 +11,7 @@ import { excerptFor } from "./excerpt.ts";
 import { HistoryError } from "../formats/format.ts";
 import { unknownResult } from "../models/unknown_result.ts";
 import { type FieldReading } from "./readings.ts";
-import { asFlags } from "../normalize/mapping.ts";
+import { asFlags, mapFlags } from "../normalize/mapping.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { doubtLevels } from "../txn/levels/table.ts";
 
@@ -116,7 +116,8 @@ function question(
 ): CheckResult {
   const fields = [...new Set(alternatives.map(({ field }) => field))];
   const names = fields.map((field) => `"${field}"`).join(" and ");
-  const ignore = asFlags(...fields.map((field) => `ignore=${field}`));
+  const ignored = fields.map((field) => `ignore=${field}`);
+  const ignore = asFlags(...ignored);
   const asked = unknownResult(
     "ambiguous-input",
     `The verdict depends on the meaning of ${names}`,
@@ -127,7 +128,14 @@ function question(
       }`,
     ].join(" "),
   );
-  return result.valid === "unknown" ? combine(asked, result) : asked;
+  if (result.valid === "unknown") return combine(asked, result);
+  if (alternatives.some(({ entries }) => entries.length === 0)) return asked;
+  const answers = alternatives.map(({ field, meaning, entries }) => ({
+    condition: `If "${field}" is ${meaning}`,
+    flags: mapFlags(...entries),
+  }));
+  answers.push({ condition: "Otherwise", flags: mapFlags(...ignored) });
+  return { ...asked, answers };
 }
 
 function advice({ field, meaning, entries }: FieldReading): string {

@@ -7,6 +7,7 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import {
+  assertDecisive,
   checkApplication,
   type Connection,
   type Outcome,
@@ -73,12 +74,7 @@ for (const [level, guarantee] of Object.entries(GUARANTEES)) {
       await checkApplication(database, `${level} ${seed}`),
     );
   }
-  const valid = outcomes.filter(({ correct }) => correct === true).length;
-  const invalid = outcomes.filter(({ planted }) => planted === false).length;
-  console.log(
-    `${level}: of ${seeds} logs, ${valid} are Valid, and ${invalid} are Invalid with a dirty read`,
-  );
-  assert.ok(valid > 0.5 * seeds && invalid > 0.8 * seeds);
+  console.log(`${level}: ${assertDecisive(outcomes)}`);
 }
 await clients[0].query("DROP TABLE items");
 for (const client of clients) await client.end();

@@ -28,6 +28,7 @@ import {
 } from "../outcome_words.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 import { compoundKey, type RecordParts, type Signal } from "./parts.ts";
+import { isConstantPid } from "../../sql/reading/columns.ts";
 import { Recipes } from "./recipes.ts";
 
 const RULE = "field-names";
@@ -228,7 +229,10 @@ export class Decoder {
       return { role: isShared ? "output" : undefined, claim: Claim.Mapped };
     }
     // A part of a key stays among the unused fields, and is added to the key later.
-    const role = mapped === "key-part"
+    const isProgramId = mapped === undefined &&
+      this.#mapping.transactionField !== undefined &&
+      isConstantPid(path, this.#records);
+    const role = mapped === "key-part" || isProgramId
       ? undefined
       : mapped ?? roleOfName(name) ?? flagRole(name);
     let claim = fold(name) === role ? Claim.StandardName : Claim.Alias;

@@ -85,7 +85,7 @@ export function interpret(
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const proposal = missingColumns(file, interpretation, error);
-    throw proposal?.suggestions.length
+    throw proposal?.suggestions.length || proposal?.answers.length
       ? proposal
       : sqlTextError(file, interpretation.map) ?? proposal ?? error;
   }

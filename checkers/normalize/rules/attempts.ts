@@ -134,7 +134,8 @@ function markEarlyReads(writes: FailedWrites, context: RuleContext): void {
       }
     }
   }
-  if (line === undefined) return;
+  // In a SQL log, the row may have begun with the value, which `sql/` decides.
+  if (line === undefined || context.recording.statements) return;
   context.log.observe(
     `The transaction on line ${line} read a value that a failed transaction ` +
       "wrote, before the retry of that write began. Unless the key had that " +

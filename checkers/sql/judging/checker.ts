@@ -8,13 +8,15 @@
  *
  * @module
  */
-import { canonicalJson, stringifyJson } from "@glomers/common";
+import { canonicalJson, sameJson, stringifyJson } from "@glomers/common";
 import { implies } from "../../dependencies/consistency_models.ts";
 import { type Finding } from "../../findings/finding.ts";
+import { findingsOf } from "../../findings/from_prose.ts";
 import { say } from "../../findings/sentence.ts";
 import { reported } from "../../findings/stories.ts";
 import { type History } from "../../history.ts";
 import { type Checker, type ModelOptions } from "../../models/definition.ts";
+import { startingAt } from "../../models/initial_flag.ts";
 import { unknownResult } from "../../models/unknown_result.ts";
 import { type InterpretedHistory } from "../../normalize/records/interpret.ts";
 import { type CheckResult } from "../../result.ts";
@@ -23,9 +25,12 @@ import {
   withoutOtherViolations,
   withoutPassedLevels,
 } from "../../txn/levels/table.ts";
+import { earlyRead, undoneVersions, withUndoneReads } from "./aborted_reads.ts";
 import { type Doubts, doubtsAbout } from "./doubts.ts";
+import { repeatedInsert } from "./duplicates.ts";
+import { unappliedIncrement } from "./increments.ts";
 import { describeOverlap } from "./overlaps.ts";
-import { rowsOf } from "./rows.ts";
+import { type Row, rowsOf } from "./rows.ts";
 import {
   MOMENTS,
   repeatedVersions,
@@ -49,26 +54,102 @@ export function checkerFor(
     return checker;
   }
   const rows = rowsOf(statements, initial, hasRealTime);
+  const models = Array.isArray(consistencyModels) ? consistencyModels : [];
   const isSnapshot = (model: string): boolean =>
     implies(model, "snapshot-isolation") && !implies(model, "serializable");
-  const notesOverlap = hasRealTime && Array.isArray(consistencyModels) &&
-    consistencyModels.some(isSnapshot);
-  return checkerWith(
-    checker,
+  const allowsAbortedReads = models.length > 0 &&
+    !models.some((model) => implies(model, "read-committed"));
+  const facts = {
+    doubts: doubtsAbout(rows, recording, checker, initial),
+    overlap: hasRealTime && models.some(isSnapshot)
+      ? describeOverlap(rows)
+      : undefined,
+    undone: undoneVersions(rows),
+    allowsAbortedReads,
+  };
+  const startsOf = (rows: readonly Row[]): Start[] =>
     rows.flatMap(({ key, initial }) =>
       initial === undefined ? [] : [[key, initial] as const]
-    ),
-    doubtsAbout(rows, recording, checker, initial),
-    notesOverlap ? describeOverlap(rows) : undefined,
+    );
+  const assumed = startsOf(rows.filter((row) => row.isStartAssumed));
+  const shown = startsOf(rows.filter((row) => !row.isStartAssumed));
+  const objection =
+    unappliedIncrement(rows, statements, recording.mapping, hasRealTime) ??
+      repeatedInsert(rows, recording.mapping) ??
+      (hasRealTime && !allowsAbortedReads ? earlyRead(rows) : undefined);
+  return withProof(
+    checkerWith(checker, shown, facts),
+    assumed.length === 0 ? undefined : {
+      checker: checkerWith(checker, [...shown, ...assumed], facts),
+      starts: [...shown, ...assumed],
+    },
+    objection,
   );
+}
+
+type Start = readonly [key: unknown, value: unknown];
+
+/** What the statements show beyond their transactions. */
+interface Facts {
+  readonly doubts: Doubts | undefined;
+  readonly overlap: string | undefined;
+  /** The lines of the versions that a savepoint undid. */
+  readonly undone: ReadonlyMap<string, number>;
+  readonly allowsAbortedReads: boolean;
+}
+
+/**
+ * Lets an assumed start turn a violation into a question, but never into a pass.
+ *
+ * @param lenient the checker that also has the assumed starts
+ * @param objection the result that replaces a pass
+ */
+function withProof(
+  checker: Checker,
+  lenient: { checker: Checker; starts: readonly Start[] } | undefined,
+  objection: CheckResult | undefined,
+): Checker {
+  return {
+    ...checker,
+    check(history, options) {
+      const result = checker.check(history, options);
+      if (result.valid === true) {
+        return objection ?? (lenient ? withoutOtherViolations(result) : result);
+      }
+      if (lenient === undefined) return result;
+      const other = lenient.checker.check(history, options);
+      return other.valid === true
+        ? startQuestion(result, lenient.starts)
+        : other;
+    },
+  };
+}
+
+function startQuestion(
+  strict: CheckResult,
+  starts: readonly Start[],
+): CheckResult {
+  const [[, first]] = starts;
+  const isCommon = starts.every(([, value]) => sameJson(value, first));
+  const question = unknownResult(
+    "ambiguous-input",
+    "The verdict depends on the values that rows had before the log",
+    "The log is valid only if a row already had a value that a logged " +
+      "statement also wrote. Record the statements that fill the table, or " +
+      "state the start with --initial VALUE or --initial null. Otherwise: " +
+      findingsOf(strict).at(0)?.details[0],
+  );
+  return {
+    ...question,
+    answers: [...isCommon ? [first] : [], null].map(startingAt),
+  };
 }
 
 /** This function is separate so that the result does not retain the statements. */
 function checkerWith(
   checker: Checker,
-  starts: readonly (readonly [key: unknown, value: unknown])[],
-  doubts: Doubts | undefined,
-  overlap: string | undefined,
+  starts: readonly Start[],
+  { doubts, overlap, undone, allowsAbortedReads }: Facts,
 ): Checker {
   const initialRows = new Map(
     starts.map(([key, value]) => [canonicalJson(key), value]),
@@ -78,14 +159,16 @@ function checkerWith(
     ...checker,
     check(history, options) {
       const result = judge(
-        history,
+        allowsAbortedReads && undone.size > 0
+          ? withoutReads(history, new Set(undone.keys()))
+          : history,
         initial,
         doubts,
         (events) => checker.check(events, { ...options, initialRows }),
       );
       return result.valid === true && overlap
         ? withNote(result, overlap)
-        : result;
+        : withUndoneReads(result, undone);
     },
   };
 }
@@ -159,7 +242,7 @@ function repeatedQuestion(key: unknown, value: unknown): CheckResult {
     "The log does not show which write some reads saw",
     `Key ${stringifyJson(key)} had the value ${stringifyJson(value)} more ` +
       "than once. The most likely source of each read does not give a valid " +
-      "history, and the other reads show no anomaly. For a verdict, writes " +
+      "history. For a verdict on those reads, writes " +
       "must be unique, so record a version or a unique token that each write " +
       "stores as the value.",
   );

@@ -7,7 +7,7 @@ import { stringifyJson } from "@glomers/common";
 import { HistoryError } from "../../formats/format.ts";
 import { type Checker } from "../../models/definition.ts";
 import { unknownResult } from "../../models/unknown_result.ts";
-import { asFlags } from "../../normalize/mapping.ts";
+import { asFlags, mapFlags } from "../../normalize/mapping.ts";
 import { normalize } from "../../normalize/normalize.ts";
 import {
   interpret,
@@ -140,11 +140,17 @@ function questionAbout(
         ...advice,
       ].join(" "),
     );
-  if (entry === undefined) return ask();
-  return helps(entry)
-    ? {
-      ...ask(`If it is that value, add ${asFlags(entry)}.`),
-      suggestions: [entry],
-    }
-    : ask("Record the stored value in the same column in every write.");
+  const answers = hints.flatMap(({ hint }) => hint.answers ?? []);
+  if (entry === undefined) return { ...ask(), answers };
+  if (!helps(entry)) {
+    return ask("Record the stored value in the same column in every write.");
+  }
+  return {
+    ...ask(`If it is that value, add ${asFlags(entry)}.`),
+    suggestions: [entry],
+    answers: [{
+      condition: "If it is the stored value",
+      flags: mapFlags(entry),
+    }, ...answers],
+  };
 }

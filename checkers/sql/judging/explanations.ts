@@ -3,7 +3,9 @@
  *
  * @module
  */
-import { asFlags } from "../../normalize/mapping.ts";
+import { STARTING_ANYWHERE, startingAt } from "../../models/initial_flag.ts";
+import { asFlags, mapFlags } from "../../normalize/mapping.ts";
+import { type Answer } from "../../result.ts";
 import {
   plainOutcomeOf,
   transactionEnd,
@@ -19,8 +21,8 @@ import {
 } from "../../normalize/values.ts";
 import { isZeroValue } from "../../txn/register/versions.ts";
 import {
-  isDelete,
   isInsert,
+  lacksValue,
   mayPrecede,
   type Read,
   type Row,
@@ -32,6 +34,8 @@ export interface Hint {
   readonly text: string;
   /** The `--map` entry that may settle it. */
   readonly entry?: string;
+  /** The other ways to settle it with flags. */
+  readonly answers?: readonly Answer[];
   /** Whether the log merely allows the explanation, and does not show it. */
   readonly isWeak?: boolean;
 }
@@ -63,10 +67,15 @@ export const EXPLANATIONS: readonly Explanation[] = [
 ];
 
 const RECORD_VALUE = "Record the value that each write stored, for example " +
-  "as RETURNING reports it.";
+  'as RETURNING reports it, and any difference that it added as "delta".';
 
 /** The number of sums after which differences can add up to almost anything. */
 const MAX_SUMS = 10_000;
+
+export const ignoring = (field: string): Answer => ({
+  condition: `If "${field}" affects neither the row nor its value`,
+  flags: mapFlags(`ignore=${field}`),
+});
 
 const nameOf = ({ f, line }: Statement): string => `${f} on line ${line}`;
 
@@ -95,13 +104,11 @@ function valueInUnusedColumn(
       text: `The ${nameOf(write)} has that value in "${field}", which is not ` +
         "read as the value that it stored.",
       entry: isCollection(cell) ? "result.*=stored" : `value=${field}`,
+      answers: [ignoring(field)],
     };
   }
   return undefined;
 }
-
-const lacksValue = (write: Statement): boolean =>
-  isNothing(write.value) && !isDelete(write);
 
 /** Checks for text such as `n - 1` in a row whose reads return numbers. */
 const isExpression = ({ value }: Statement, read: Read | undefined): boolean =>
@@ -126,7 +133,7 @@ function mayLackValues({ reads, writes }: Row): boolean {
 }
 
 /** Returns NaN unless a cell is a number, or the text of one. */
-function numberOf(cell: unknown): number {
+export function numberOf(cell: unknown): number {
   const isBlank = isNothing(cell) || cell === "" || isCollection(cell);
   return isBlank ? NaN : Number(looseText(cell));
 }
@@ -220,6 +227,7 @@ function olderRow(
     text: "The row may have had that value before the log began. If so, add " +
       "--initial any, or record the statements that fill the table. If the " +
       "table started empty, add --initial null.",
+    answers: [STARTING_ANYWHERE, startingAt(null)],
     isWeak: true,
   };
 }
@@ -238,6 +246,13 @@ function unusedColumn(
         `${asFlags(`key-part=${field}`)}. If it changes what is stored, ` +
         "record the value that each write stored. If it does neither, add " +
         `${asFlags(`ignore=${field}`)}.`,
+      answers: [
+        {
+          condition: `If "${field}" selects the row`,
+          flags: mapFlags(`key-part=${field}`),
+        },
+        ignoring(field),
+      ],
       isWeak: true,
     };
   }

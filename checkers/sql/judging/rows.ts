@@ -37,13 +37,19 @@ export interface Row {
   readonly writes: readonly Statement[];
   /** The value that the row can have had before the log, if there is one. */
   initial?: unknown;
+  /** Whether a logged write can also have supplied each read of that value. */
+  isStartAssumed?: boolean;
   /** The reads of values that neither a write nor the row's start accounts for. */
   unexplained: readonly Read[];
 }
 
 export const isInsert = ({ f }: Statement): boolean => /^insert$/i.test(f);
-const isUpdate = ({ f }: Statement): boolean => /^update$/i.test(f);
+export const isUpdate = ({ f }: Statement): boolean => /^update$/i.test(f);
 export const isDelete = ({ f }: Statement): boolean => DELETES.test(f);
+export const isCommitted = ({ isUndone, transaction }: Statement): boolean =>
+  !isUndone && plainOutcomeOf(transaction) === "ok";
+export const lacksValue = (write: Statement): boolean =>
+  isNothing(write.value) && !isDelete(write);
 
 /**
  * @param initial the value of `--initial`
@@ -155,7 +161,10 @@ function settleStart(row: Row, initial: unknown): void {
   const precedesCommits = commits.every((write) =>
     lastOf(write).start > statement.end
   );
-  if (!isOwn && precedesCommits) return explainBy(row, value);
+  // A write whose value was not logged may have supplied any value.
+  if (!isOwn && precedesCommits && !earlier.some(lacksValue)) {
+    return explainBy(row, value);
+  }
   // The value may also result from one of those writes, so it stays in doubt.
   const areConcurrent = commits.every((write) =>
     transactionEnd(write) >= transactionStart(statement)
@@ -196,6 +205,7 @@ function shareInitialValues(rows: readonly Row[]): void {
     const { initial = first.value } = row;
     const isWritten = row.unexplained.length === 0;
     if (usual.has(identityOf(initial)) || repeatsValues && isWritten) {
+      row.isStartAssumed = row.initial === undefined && isWritten;
       row.initial = initial;
     }
   }

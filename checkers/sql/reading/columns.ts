@@ -5,7 +5,8 @@
  * @module
  */
 import { sameJson } from "@glomers/common";
-import { hintOf, reportRoleOfName } from "../../formats/field_names.ts";
+import { fold, hintOf, reportRoleOfName } from "../../formats/field_names.ts";
+import { type EventFields } from "../../formats/format.ts";
 import { COMMAND_TAG } from "../../observations/reports.ts";
 import { unknownField } from "../../normalize/advice.ts";
 import { type Mapping, MappingError } from "../../normalize/mapping.ts";
@@ -29,6 +30,23 @@ const ERROR_NAME = /^(?!last|prev).*(err|exc|fail|state|code|msg|message)/i;
 const WRITE = /^(insert|update|upsert)$/i;
 /** The words with which the first statement of a log usually begins. */
 const FIRST_WORD = /^(begin|start|select|insert|update|upsert)\b/i;
+
+/** Matches the names that a column of sessions may have. */
+export const SESSION_NAME = /conn|sess|client|thread|worker|pid|backend/i;
+
+/** Checks for a logger's ID of its program, beside a column that may be the session. */
+export function isConstantPid(
+  name: string,
+  records: readonly EventFields[],
+): boolean {
+  if (fold(name) !== "pid") return false;
+  const varies = (field: string): boolean =>
+    records.some((record) => record?.[field] !== records[0][field]);
+  return !varies(name) &&
+    Object.keys(records[0]).some((field) =>
+      SESSION_NAME.test(field) && varies(field)
+    );
+}
 
 export const filledFields = (parts: RecordParts): string[] =>
   unusedFields(parts, (cell) => !isNothing(cell));

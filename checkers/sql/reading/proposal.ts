@@ -11,7 +11,12 @@ import {
   roleOfName,
 } from "../../formats/field_names.ts";
 import { type EventFields } from "../../formats/format.ts";
-import { type Mapping } from "../../normalize/mapping.ts";
+import {
+  asFlags,
+  mapFlags,
+  type Mapping,
+  UnmappedError,
+} from "../../normalize/mapping.ts";
 import {
   isBlank,
   isCollection,
@@ -19,7 +24,8 @@ import {
   looseText,
   numberText,
 } from "../../normalize/values.ts";
-import { isErrorCell } from "./columns.ts";
+import { type Answer } from "../../result.ts";
+import { isConstantPid, isErrorCell, SESSION_NAME } from "./columns.ts";
 import { hasParameter, ROWS_FIELD } from "./results.ts";
 import { isSqlText } from "./text.ts";
 import { CODE_FIELD } from "./words.ts";
@@ -31,6 +37,29 @@ export const NO_IDS = "transaction=none";
 const ACCESS = /^(select([ _]for[ _]\w+)?|insert|update|upsert|delete)$/i;
 const CONTROL = /^(begin|start|commit|rollback|savepoint|release)/i;
 
+/** The refusal of a log in which several columns may be the key. */
+export class KeyQuestion extends UnmappedError {
+  override readonly answers: readonly Answer[];
+
+  /** @param entriesFor returns the proposal in which a candidate is the key */
+  constructor(
+    candidates: readonly string[],
+    entriesFor: (key: string) => string[],
+  ) {
+    const names = candidates.map((name) => `"${name}"`).join(", ");
+    super(
+      "the records are SQL statements, but their key is not recognized. Name the " +
+        `column that selects the row with ${
+          asFlags("key=FIELD")
+        }. The candidates are ${names}`,
+    );
+    this.answers = candidates.map((name) => ({
+      condition: `If "${name}" selects the row`,
+      flags: mapFlags(...entriesFor(name)),
+    }));
+  }
+}
+
 /** Returns the scalars in a cell, which may be a row or the text of one. */
 const leavesOf = (cell: unknown): string[] =>
   isCollection(cell)
@@ -39,11 +68,17 @@ const leavesOf = (cell: unknown): string[] =>
     ? []
     : [numberText(cell), ...looseText(cell).match(/(?<=[(['" ])[\w-]+/g) ?? []];
 
-/** Returns the `--map` entries that a log of statements seems to lack, or none for another file. */
+/**
+ * Returns the `--map` entries that a log of statements seems to lack, none for
+ * another file, or a question if several columns may be the key.
+ *
+ * @param chosenKey the answer to that question
+ */
 export function proposeEntries(
   records: readonly EventFields[],
   mapping: Mapping,
-): string[] {
+  chosenKey?: string,
+): string[] | KeyQuestion {
   const columns = [
     ...new Set(records.flatMap((record) => Object.keys(record ?? {}))),
   ];
@@ -67,7 +102,10 @@ export function proposeEntries(
   const isRead = new Set(reads);
   const changes = accesses.filter((row) => !isRead.has(row));
   const roleOf = (name: string): string | undefined =>
-    mapping.roleOf(name) ?? roleOfName(name) ?? reportRoleOfName(name);
+    mapping.roleOf(name) ??
+      (isConstantPid(name, records)
+        ? "ignore"
+        : roleOfName(name) ?? reportRoleOfName(name));
   const cells = (rows: readonly EventFields[], name: string): unknown[] =>
     rows.map((row) => row[name]).filter((cell) => !isBlank(cell));
   const distinct = (rows: readonly EventFields[], name: string): number =>
@@ -109,7 +147,7 @@ export function proposeEntries(
     ["process"],
     records,
     (name) =>
-      /conn|sess|client|thread|worker|pid|backend/i.test(name) &&
+      SESSION_NAME.test(name) &&
       cells(records, name).length === records.length,
   );
   for (const name of free) {
@@ -117,7 +155,7 @@ export function proposeEntries(
       assign(["error"], [], (other) => other === name);
     }
   }
-  const key = assign(["key"], accesses, (name) => {
+  const mayBeKey = (name: string): boolean => {
     const keys = cells(accesses, name).filter((cell) =>
       isScalar(cell) && !/\s/.test(looseText(cell))
     );
@@ -125,13 +163,33 @@ export function proposeEntries(
     const lacksKeys = keys.length < accesses.length / 2 ||
       keys.length < cells(accesses, name).length ||
       cells(changes, name).length < changes.length;
-    const count = distinct(accesses, name);
-    if (
-      lacksKeys || count === keys.length ||
-      !isOnlyData(name)
-    ) return 0;
-    return count + (/key|id$|pk|acc/i.test(name) ? keys.length : 0);
-  }) ?? "";
+    return !lacksKeys && distinct(accesses, name) < keys.length &&
+      isOnlyData(name);
+  };
+  // A key and a value look alike, and a column such as "item" may be either.
+  const fitting = columns.filter((name) =>
+    (free.has(name) ||
+      /^(value|input)$/.test(roleOf(name) ?? "") && !mapping.roleOf(name) &&
+        !/^v(al(ue)?)?$/i.test(name)) && mayBeKey(name)
+  );
+  const candidates = [
+    fitting.filter((name) => name === chosenKey),
+    fitting.filter((name) => hintOf(name) === "key" || fold(name) === "id"),
+    fitting.filter((name) => cells(reads, name).length > 0),
+    fitting,
+  ].find(({ length }) => length > 0) ?? [];
+  if (candidates.length === 1) free.add(candidates[0]);
+  const key = assign(
+    ["key"],
+    accesses,
+    (name) => candidates.length === 1 && candidates[0] === name,
+  ) ?? "";
+  if (key === "" && candidates.length > 1) {
+    return new KeyQuestion(candidates, (name) => {
+      const entries = proposeEntries(records, mapping, name);
+      return Array.isArray(entries) ? entries : [`key=${name}`];
+    });
+  }
   // Bound parameters and a logger's label may have the names of other roles.
   const isParameters = (name: string): boolean =>
     /^(value|input)$/.test(roleOf(name) ?? "") &&

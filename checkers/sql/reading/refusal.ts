@@ -12,7 +12,7 @@ import {
   MappingError,
   UnmappedError,
 } from "../../normalize/mapping.ts";
-import { proposeEntries } from "./proposal.ts";
+import { KeyQuestion, proposeEntries } from "./proposal.ts";
 import { type Statement } from "./words.ts";
 
 interface Interpreted {
@@ -38,6 +38,7 @@ export function testedProposal(
   ];
   if ((original?.line ?? 0) > (lines.at(-1) ?? 0)) return undefined;
   const proposed = proposeEntries(records, mapping);
+  if (proposed instanceof KeyQuestion) return proposed;
   // The original error's own proposal must be tried too.
   const own = mapping.transactionField === undefined
     ? []

@@ -196,6 +196,17 @@ function returnedBy(write: Statement): Result | undefined {
   return { read: write, field: field ?? fieldOf(response, "output"), cell };
 }
 
+/** Returns the only cell in the row that a write returned, if there is one. */
+export function returnedCell(write: Statement): unknown {
+  const only = (cell: unknown): unknown => {
+    if (!isCollection(cell)) return cell;
+    const cells = Object.values(cell);
+    return cells.length === 1 ? only(cells[0]) : undefined;
+  };
+  const cell = returnedBy(write)?.cell;
+  return isCollection(cell) ? withoutDecimal(only(cell)) : undefined;
+}
+
 /** Checks for a list of rows, which cannot be a count or an acknowledgment. */
 function hasReturnedRow(write: Statement): boolean {
   const cell = returnedBy(write)?.cell;

@@ -239,7 +239,8 @@ function readTransactions(
       : all.find((row) => row.kind === "begin" && lacksId(row));
     if (unplaced !== undefined) {
       throw new HistoryError(
-        `the statement has no transaction ID in "${field}"` +
+        "the statement has no transaction ID" +
+          (field === "none" ? "" : ` in "${field}"`) +
           (hasProcesses
             ? ", which a log needs unless it records each COMMIT"
             : ". To group by BEGIN and COMMIT instead, name the column of sessions with --map process=FIELD"),

@@ -164,6 +164,7 @@ function applySavepoints(
           statement.line,
         );
       }
+      statement.isUndone = !isRead;
       if (!isRead) written.set(key, value);
       else if (!written.has(key)) kept.push(statement);
     }

@@ -62,6 +62,8 @@ export interface Statement extends RecordedOperation {
   start: number;
   /** The time of the reply, or infinity if there is none. */
   end: number;
+  /** Whether a rollback to a savepoint undid this write. */
+  isUndone: boolean;
   /** The statements of its transaction, including itself. */
   transaction: readonly Statement[];
 }
@@ -96,6 +98,7 @@ export function parseStatement(
     cells: undefined,
     start: Infinity,
     end: Infinity,
+    isUndone: false,
     transaction: UNGROUPED,
   };
 }

@@ -1,44 +1,8 @@
 /** Tests that a SQL log is Invalid only if it has no ordinary explanation. */
 import assert from "node:assert/strict";
-import { verifyFindings } from "@glomers/test-support/evidence";
 import { chunksOf } from "@glomers/test-support/histories";
-import {
-  check,
-  type CheckOptions,
-  type CheckResult,
-  HistoryError,
-  readHistory,
-} from "../../mod.ts";
-
-const COLUMNS = "session,op,key,value,rowcount,extra,rows,error";
-
-/** Checks statements that run one at a time. A script separates them with spaces. */
-async function checked(
-  script: string,
-  { map = [], ...options }: CheckOptions & { map?: string[] } = {},
-): Promise<CheckResult> {
-  const rows = script.split(" ").map((row, i) => {
-    const cells = `${row},,,,,,,`.split(",", 8).map((cell) =>
-      `"${cell.replaceAll(";", ",")}"`
-    );
-    return [2 * i + 1, 2 * i + 2, ...cells].join();
-  });
-  const history = await readHistory(
-    chunksOf([`start_ms,end_ms,${COLUMNS}`, ...rows].join("\n")),
-    { map: ["transaction=none", "database=postgres", ...map] },
-  );
-  const result = check(history, "rw-register", options);
-  assert.deepEqual(verifyFindings(result.findings ?? [], history.history), []);
-  return result;
-}
-
-/** Returns the verdict with everything that is said about it. */
-async function reportOn(...args: Parameters<typeof checked>): Promise<string> {
-  const result = await checked(...args);
-  const { valid, findings = [], explanation = [], notes = [] } = result;
-  const remarks = findings.flatMap(({ remarks = [] }) => remarks.flat());
-  return [`${valid}:`, ...explanation, ...remarks, ...notes].join(" ");
-}
+import { check, HistoryError, readHistory } from "../../mod.ts";
+import { checked, reportOn } from "./sql_scripts.ts";
 
 const LOST_UPDATE =
   "a,INSERT,z,1,1 a,BEGIN b,BEGIN a,SELECT,z,1 b,SELECT,z,1 " +
@@ -138,7 +102,7 @@ Deno.test("if values recur, a row may have had the value of a failed write", asy
     "a,BEGIN a,UPDATE,x,1,1 b,BEGIN b,SELECT,x,1 b,COMMIT a,ROLLBACK";
   assert.equal((await checked(script)).valid, false);
   const flags = `a,UPDATE,y,1,1 a,UPDATE,y,1,1 a,SELECT,y,1 ${script}`;
-  assert.equal((await checked(flags)).valid, true);
+  assert.match(await reportOn(flags), /^unknown:.*already had a value/s);
 });
 
 Deno.test("a value that recurs does not make a stale read Valid", async () => {

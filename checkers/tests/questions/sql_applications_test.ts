@@ -1,8 +1,8 @@
 /** Checks the logs of generated applications on a real SQLite. */
-import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { needs, searchSeeds, sized } from "@glomers/test-support";
 import {
+  assertDecisive,
   checkApplication,
   type Connection,
   type Outcome,
@@ -28,7 +28,7 @@ function connectionTo(database: DatabaseSync): Connection {
 }
 
 Deno.test(
-  "SQL applications: SQLite's log is never Invalid, and one with a dirty read is never Valid",
+  "SQL applications: SQLite's log is never Invalid, and one with a planted fault is never Valid",
   needs("slow"),
   async () => {
     const folder = Deno.makeTempDirSync();
@@ -42,14 +42,10 @@ Deno.test(
         connections: handles.map(connectionTo),
       };
       const outcomes: Outcome[] = [];
-      for (const seed of searchSeeds(sized({ quick: 40, full: 3000 }))) {
+      for (const seed of searchSeeds(sized({ quick: 100, full: 1500 }))) {
         outcomes.push(await checkApplication(database, `${seed}`));
       }
-      // A checker that always answers Unknown must not pass.
-      const share = (test: (outcome: Outcome) => boolean): number =>
-        outcomes.filter(test).length / outcomes.length;
-      assert.ok(share(({ correct }) => correct === true) > 0.4);
-      assert.ok(share(({ planted }) => planted === false) > 0.7);
+      assertDecisive(outcomes);
     } finally {
       for (const handle of handles) handle.close();
       Deno.removeSync(folder, { recursive: true });

@@ -190,7 +190,9 @@ export function withZerosNote(
   const { keyOf, keys, values } = txns;
   const [first] = zeros;
   const note = `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
-    `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
+    `${
+      stringifyJson(values[first])
+    }, which no transaction had written to it. ` +
     "That value is treated as the initial state, like null." +
     (zeros.size > 1
       ? ` In total, ${zeros.size} values are treated this way.`

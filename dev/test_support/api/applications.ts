@@ -4,4 +4,8 @@
  * @module
  */
 export { type Connection } from "../applications/applications.ts";
-export { checkApplication, type Outcome } from "../applications/property.ts";
+export {
+  assertDecisive,
+  checkApplication,
+  type Outcome,
+} from "../applications/property.ts";

@@ -52,13 +52,17 @@ interface Context {
   unique(): number;
 }
 
-const select = (key: number): Statement => ({
+export const select = (key: number): Statement => ({
   op: "SELECT",
   key,
   sql: `SELECT n FROM items WHERE id = ${key}`,
 });
 
-const update = (key: number, value: number, expected?: number): Statement => ({
+export const update = (
+  key: number,
+  value: number,
+  expected?: number,
+): Statement => ({
   op: "UPDATE",
   key,
   value,
@@ -67,18 +71,31 @@ const update = (key: number, value: number, expected?: number): Statement => ({
     (expected === undefined ? "" : ` AND n = ${expected}`),
 });
 
-const insert = (key: number, value: number, onConflict = ""): Statement => ({
+export const insert = (
+  key: number,
+  value: number,
+  onConflict = "",
+): Statement => ({
   op: "INSERT",
   key,
   value,
   sql: `INSERT INTO items VALUES (${key}, ${value}) ${onConflict}`,
 });
 
-function add({ key, random }: Context, clause = ""): Statement {
-  const [id, value] = [key(), random.pick([-30, -5, -1, 1, 2, 5, 20])];
-  const sql = `UPDATE items SET n = n + ${value} WHERE id = ${id} ${clause}`;
-  return { op: "UPDATE", key: id, value, isRelative: true, sql };
-}
+export const increment = (
+  key: number,
+  value: number,
+  clause: string,
+): Statement => ({
+  op: "UPDATE",
+  key,
+  value,
+  isRelative: true,
+  sql: `UPDATE items SET n = n + ${value} WHERE id = ${key} ${clause}`,
+});
+
+const add = ({ key, random }: Context, clause = ""): Statement =>
+  increment(key(), random.pick([-30, -5, -1, 1, 2, 5, 20]), clause);
 
 export const APPLICATIONS = {
   *"unique values"({ key, unique }: Context): Transaction {
@@ -133,6 +150,10 @@ export interface Plan {
   readonly autocommit: number;
 }
 
+/** Returns the value with which the table is filled for a key. */
+export const startOf = ({ startsEqual }: Plan, key: number): number =>
+  startsEqual ? 100 : 90 + 5 * key;
+
 /** Runs statements in the order of the calls, and logs them. */
 export class Recorder {
   readonly log: Logged[] = [];
@@ -144,21 +165,19 @@ export class Recorder {
     return ++this.#transactions;
   }
 
-  /** @param isSent whether the database receives the statement that is logged */
   async execute(
     session: number,
     transaction: number | undefined,
     statement: Statement,
-    isSent = true,
   ): Promise<Reply> {
     const connection = this.database.connections[session];
-    const reply = isSent ? await connection.execute(statement.sql) : {};
+    const reply = await connection.execute(statement.sql);
     this.log.push({ ...statement, session, transaction, reply });
     return reply;
   }
 }
 
-const control = (op: string): Statement => ({ op, sql: op });
+export const control = (op: string): Statement => ({ op, sql: op });
 
 export async function runApplication(
   recorder: Recorder,
@@ -174,7 +193,7 @@ export async function runApplication(
   };
   await connections[0].execute("DELETE FROM items");
   for (let key = 1; key <= plan.keys; key++) {
-    const statement = insert(key, plan.startsEqual ? 100 : 90 + 5 * key);
+    const statement = insert(key, startOf(plan, key));
     if (plan.logsSetup) await recorder.execute(0, undefined, statement);
     else await connections[0].execute(statement.sql);
   }
@@ -209,26 +228,4 @@ export async function runApplication(
     const position = random.integer(sessions.length);
     if ((await sessions[position].next()).done) sessions.splice(position, 1);
   }
-}
-
-/**
- * Lets a session read the write of a transaction that then rolls back, in a row
- * of their own. The writer's BEGIN and ROLLBACK do not reach the database.
- */
-export async function plantDirtyRead(recorder: Recorder): Promise<void> {
-  const key = 99;
-  const [setup, writer, reader] = [0, 1, 2].map(() =>
-    recorder.nextTransaction()
-  );
-  for (
-    const statement of [control("BEGIN"), insert(key, 7001), control("COMMIT")]
-  ) {
-    await recorder.execute(0, setup, statement);
-  }
-  await recorder.execute(0, writer, control("BEGIN"), false);
-  await recorder.execute(0, writer, update(key, 7002));
-  for (const statement of [control("BEGIN"), select(key), control("COMMIT")]) {
-    await recorder.execute(1, reader, statement);
-  }
-  await recorder.execute(0, writer, control("ROLLBACK"), false);
 }

@@ -11,8 +11,9 @@ const CHOICES = {
   format: ["csv", "jsonl"],
   /** How a driver returns a number. */
   numbers: ["number", "number", "text", "Decimal"],
-  /** The columns of the written value, a difference and a condition's argument. */
-  value: ["value", "value", "value", "new_value"],
+  /** The columns of the key, the written value, a difference and a condition's argument. */
+  key: ["key", "key", "key", "id", "item", "sku"],
+  value: ["value", "value", "value", "new_value", "qty", "owner_id"],
   difference: ["value", "delta", "change", "expression", undefined],
   condition: ["version", undefined],
   /** What marks the transactions. */
@@ -64,7 +65,7 @@ function cellsOf(
   { op, sql, key, value, isRelative, expected, reply }: Logged,
   layout: Layout,
 ): Record<string, unknown> {
-  const cells: Record<string, unknown> = { op, key };
+  const cells: Record<string, unknown> = { op, [layout.key]: key };
   const valueColumn = isRelative ? layout.difference : layout.value;
   if (valueColumn === "expression") cells.value = `n + ${value}`;
   else if (valueColumn) cells[valueColumn] = value;

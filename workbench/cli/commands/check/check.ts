@@ -56,7 +56,7 @@ import {
   parseCheckOptions,
 } from "./options.ts";
 import { check, type Checked } from "./pipeline.ts";
-import { formatCommand, historiesOf, parsing } from "./source.ts";
+import { formatAnswers, historiesOf, parsing } from "./source.ts";
 import { formatOutcomes } from "./verdict.ts";
 import { indent, inform, print } from "@glomers/terminal";
 import { formatIsolation } from "../../terminal/isolation_table.ts";
@@ -325,7 +325,7 @@ function formatChecked(
   ];
   return [
     ...formatFindings(findings, { verbose }),
-    ...formatCommand(args, verdict.checked.suggestions),
+    ...formatAnswers(args, verdict.checked),
     ...formatNotes(verbose ? notes : condense(notes, routineNotes)),
     ...formatIsolation(verdict.checked.isolation),
     rows.join("\n"),

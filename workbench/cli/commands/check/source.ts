@@ -19,6 +19,7 @@ import {
   withFileLines,
 } from "@glomers/checkers/files";
 import { HistoryError } from "@glomers/checkers/encoding";
+import { type CheckResult } from "@glomers/checkers/history";
 import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
 import { pollActivity } from "@glomers/terminal/streams";
@@ -241,24 +242,30 @@ function explainerOf(
         ? `${nameOf(paths)}: ${error.message}`
         : withFileLines(error.message, parts);
       if (isVerbatim) throw new RunError(problem);
-      const command = args ? formatCommand(args, error.suggestions) : [];
+      const command = args ? formatAnswers(args, error) : [];
       throw new RunError([problem, ...command, wayOut()].join("\n\n"));
     }
   };
 }
 
-/** Returns a paragraph with the command line and the proposed entries, if there are any. */
-export function formatCommand(
+/** Returns a paragraph with a whole command for each answer, or for the proposed entries. */
+export function formatAnswers(
   args: readonly string[],
-  entries: readonly string[] = [],
+  { answers = [], suggestions = [] }: Pick<
+    CheckResult,
+    "answers" | "suggestions"
+  >,
 ): string[] {
-  if (entries.length === 0) return [];
-  const flags = entries.flatMap((entry) => ["--map", entry]);
-  return [
-    `The whole command is then:\n  ${calledAs("check")} ${
-      quoted([...args, ...flags])
-    }`,
-  ];
+  const proposal = {
+    condition: "The whole command is then",
+    flags: suggestions.flatMap((entry) => ["--map", entry]),
+  };
+  const offered = answers.length > 0 || suggestions.length === 0
+    ? answers
+    : [proposal];
+  return offered.map(({ condition, flags }) =>
+    `${condition}:\n  ${calledAs("check")} ${quoted([...args, ...flags])}`
+  );
 }
 
 function readJson<T>(path: string, read: (stored: Stored) => T): T {
