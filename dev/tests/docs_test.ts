@@ -604,6 +604,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "reporter",
     "dry-run",
     "set-version",
+    "allow-env",
     "allow-slow-types",
     "unstable-detect-cjs",
     "version",
