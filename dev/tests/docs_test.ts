@@ -612,6 +612,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "allow-all",
     "name",
     "config", // deno
+    "import", // node
     "save-dev",
     "no-install",
     "array",
