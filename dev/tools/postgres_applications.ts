@@ -59,6 +59,7 @@ for (const client of clients) {
 }
 await clients[0].query("CREATE TABLE items (id INT PRIMARY KEY, n BIGINT)");
 
+const outcomes: Outcome[] = [];
 for (const [level, guarantee] of Object.entries(GUARANTEES)) {
   for (const client of clients) {
     await client.query(`SET default_transaction_isolation = '${level}'`);
@@ -68,13 +69,12 @@ for (const [level, guarantee] of Object.entries(GUARANTEES)) {
     guarantee,
     connections: clients.map(connectionTo),
   };
-  const outcomes: Outcome[] = [];
   for (let seed = 0; seed < seeds; seed++) {
     outcomes.push(
       await checkApplication(database, `${level} ${seed}`),
     );
   }
-  console.log(`${level}: ${assertDecisive(outcomes)}`);
 }
+console.log(assertDecisive(outcomes));
 await clients[0].query("DROP TABLE items");
 for (const client of clients) await client.end();

@@ -45,7 +45,8 @@ def client(thread):
 
 setup = connect()
 setup.execute("CREATE TABLE kv (id INTEGER PRIMARY KEY, version INTEGER)")
-setup.executemany("INSERT INTO kv VALUES (?, NULL)", [[key] for key in range(KEYS)])
+for key in range(KEYS):
+    setup.execute("INSERT INTO kv VALUES (?, NULL)", [key])
 threads = [threading.Thread(target=client, args=[p]) for p in range(CLIENTS)]
 for thread in threads:
     thread.start()

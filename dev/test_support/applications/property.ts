@@ -194,13 +194,19 @@ async function responseTo(
 /** Returns the command of the true answer to a question, or else of a proposal. */
 function advised(
   command: Command,
-  { valid, suggestions, answers }: Response,
+  { valid, text, suggestions, answers }: Response,
   truth: Truth,
 ): Command | undefined {
   if (typeof valid === "boolean") return undefined;
   if (answers.length === 0) {
-    const map = [...command.map, ...suggestions];
-    return suggestions.length > 0 ? { ...command, map } : undefined;
+    const named = (["key", "value"] as const)
+      .filter((role) =>
+        valid === "refused" && text.includes(`--map ${role}=FIELD`)
+      )
+      .map((role) => `${role}=${truth.layout[role]}`);
+    const added = suggestions.length > 0 ? suggestions : named;
+    const map = [...command.map, ...added];
+    return added.length > 0 ? { ...command, map } : undefined;
   }
   const entries = answers.map(({ flags }) => entriesOf(flags))
     .find((entries) => entries.every((entry) => isTrue(entry, truth)));
