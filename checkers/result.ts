@@ -151,6 +151,7 @@ export interface CheckResult {
 export interface Answer {
   /** A clause such as `If the table started empty`. */
   readonly condition: string;
+  /** The words to add to the command, such as `--initial` and `null`. */
   readonly flags: readonly string[];
 }
 
