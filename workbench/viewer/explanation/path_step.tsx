@@ -50,11 +50,11 @@ export function PathStep(
         <p>
           {fault !== undefined && <b>{`Fault ${fault}: `}</b>}
           {entry.damage && <b>Damaging step:&nbsp;</b>}
-          <LinkedText text={text + omissionNote(entry)} editor={editor} />
+          <StepText text={text + omissionNote(entry)} editor={editor} />
         </p>
         {details.map((detail, i) => (
           <p key={i} class="path-detail">
-            <LinkedText text={detail} editor={editor} />
+            <StepText text={detail} editor={editor} />
           </p>
         ))}
       </div>
@@ -62,10 +62,21 @@ export function PathStep(
   );
 }
 
+type TextProps = Pick<StepLinks, "editor"> & { readonly text: string };
+
+/** Renders a text whose JSON wraps between its fields, unless one exceeds a line. */
+function StepText({ text, editor }: TextProps) {
+  return text.split(/(\{.*\})/).map((part, i) =>
+    i % 2 === 0
+      ? <LinkedText key={i} text={part} editor={editor} />
+      : part.split(/(?<=,)( )(?=[\w"-]+: )/).map((field, j) =>
+        j % 2 === 0 ? <span key={j} class="path-field">{field}</span> : field
+      )
+  );
+}
+
 /** Renders a text with links from positions such as `kafka.ts:12` to the editor. */
-function LinkedText(
-  { text, editor }: Pick<StepLinks, "editor"> & { readonly text: string },
-) {
+function LinkedText({ text, editor }: TextProps) {
   return text.split(/([\w.-]+:\d+)/).map((part, i) => {
     const [file, line] = part.split(":");
     if (i % 2 === 0 || file !== editor?.file) return part;

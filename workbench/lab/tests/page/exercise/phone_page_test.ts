@@ -29,6 +29,20 @@ testPage(
     assert(pane && verdict);
     assert(verdict.y >= pane.y, "the verdict has scrolled out of sight");
     assert(verdict.y + verdict.height <= pane.y + pane.height);
+
+    const fields = await page.locator(".path-field").evaluateAll((spans) =>
+      spans.map((span) => ({
+        text: span.textContent,
+        lines: span.getClientRects().length,
+        overflows: span.getBoundingClientRect().right > innerWidth,
+      }))
+    );
+    assert(fields.some(({ text }) => /^\{delta: \d+\}$/.test(text)));
+    assert.deepEqual(
+      fields.filter(({ lines, overflows }) => lines > 1 || overflows),
+      [],
+      "a field of a message is split or clipped",
+    );
     assert.deepEqual(shown.problems, []);
   },
   needs("slow"),
