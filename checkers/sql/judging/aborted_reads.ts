@@ -16,11 +16,8 @@ import { type CheckResult } from "../../result.ts";
 import { type IsolationLevel } from "../../txn/levels/table.ts";
 import { plainOutcomeOf } from "../reading/sessions.ts";
 import { type Statement } from "../reading/words.ts";
-import { mayPrecede, type Row } from "./rows.ts";
+import { isRolledBack, mayPrecede, type Row } from "./rows.ts";
 import { versionOf } from "./versions.ts";
-
-const isRolledBack = ({ isUndone, transaction }: Statement): boolean =>
-  isUndone || plainOutcomeOf(transaction) === "fail";
 
 /**
  * Returns a question if a value was read when only rolled-back statements had
@@ -31,17 +28,17 @@ export function earlyRead(rows: readonly Row[]): CheckResult | undefined {
     if (!writes.some(isRolledBack)) continue;
     const byValue = Map.groupBy(writes, ({ value }) => identityOf(value));
     for (const { statement, value } of reads) {
+      if (
+        plainOutcomeOf(statement.transaction) !== "ok" ||
+        !isStartAssumed && sameJson(value, initial ?? null)
+      ) continue;
       const sources = byValue.get(identityOf(value)) ?? [];
       const mayBeSeen = (write: Statement): boolean =>
         mayPrecede(write, statement);
       const explains = (write: Statement): boolean =>
         (!isRolledBack(write) || write.transaction === statement.transaction) &&
         mayBeSeen(write);
-      if (
-        sources.some(explains) || !sources.some(mayBeSeen) ||
-        plainOutcomeOf(statement.transaction) !== "ok" ||
-        !isStartAssumed && sameJson(value, initial ?? null)
-      ) continue;
+      if (sources.some(explains) || !sources.some(mayBeSeen)) continue;
       return unknownResult(
         "ambiguous-input",
         "A read may have seen a write that was rolled back",

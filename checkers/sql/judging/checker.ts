@@ -73,7 +73,7 @@ export function checkerFor(
     );
   const assumed = startsOf(rows.filter((row) => row.isStartAssumed));
   const shown = startsOf(rows.filter((row) => !row.isStartAssumed));
-  const objection =
+  const objection = (): CheckResult | undefined =>
     unappliedIncrement(rows, statements, recording.mapping, hasRealTime) ??
       repeatedInsert(rows, recording.mapping) ??
       (hasRealTime && !allowsAbortedReads ? earlyRead(rows) : undefined);
@@ -102,19 +102,20 @@ interface Facts {
  * Lets an assumed start turn a violation into a question, but never into a pass.
  *
  * @param lenient the checker that also has the assumed starts
- * @param objection the result that replaces a pass
+ * @param objection looks for a result that replaces a pass
  */
 function withProof(
   checker: Checker,
   lenient: { checker: Checker; starts: readonly Start[] } | undefined,
-  objection: CheckResult | undefined,
+  objection: () => CheckResult | undefined,
 ): Checker {
   return {
     ...checker,
     check(history, options) {
       const result = checker.check(history, options);
       if (result.valid === true) {
-        return objection ?? (lenient ? withoutOtherViolations(result) : result);
+        return objection() ??
+          (lenient ? withoutOtherViolations(result) : result);
       }
       if (lenient === undefined) return result;
       const other = lenient.checker.check(history, options);

@@ -12,10 +12,16 @@ import { isNothing } from "../../normalize/values.ts";
 import { type CheckResult } from "../../result.ts";
 import { spareCellsIn } from "../reading/columns.ts";
 import { returnedCell } from "../reading/results.ts";
-import { plainOutcomeOf, transactionEnd } from "../reading/sessions.ts";
+import { transactionEnd } from "../reading/sessions.ts";
 import { type Statement } from "../reading/words.ts";
 import { ignoring, numberOf } from "./explanations.ts";
-import { isCommitted, isUpdate, type Row, wasCreated } from "./rows.ts";
+import {
+  isCommitted,
+  isRolledBack,
+  isUpdate,
+  type Row,
+  wasCreated,
+} from "./rows.ts";
 
 /** The number of UPDATEs in which columns of differences are sought. */
 const SAMPLE = 100;
@@ -52,9 +58,7 @@ function copiesIn(
   row: Row,
   { storedBy, hasRealTime }: Reading,
 ): Map<number, number[]> {
-  const writes = row.writes.filter(({ transaction, isUndone }) =>
-    !isUndone && plainOutcomeOf(transaction) !== "fail"
-  );
+  const writes = row.writes.filter((write) => !isRolledBack(write));
   const commits = hasRealTime ? writes.filter(isCommitted) : [];
   const firstEnds = [...commits.map(transactionEnd), Infinity];
   for (let i = commits.length - 1; i >= 0; i--) {

@@ -130,6 +130,10 @@ function rowOf(statements: readonly Statement[]): Row {
   return { key: statements[0].request.key, reads, writes, unexplained };
 }
 
+/** Checks whether a savepoint or the failure of its transaction undid a write. */
+export const isRolledBack = ({ isUndone, transaction }: Statement): boolean =>
+  isUndone || plainOutcomeOf(transaction) === "fail";
+
 /** Checks whether a write began early enough for a statement to have seen it. */
 export function mayPrecede(write: Statement, reader: Statement): boolean {
   return write.process === reader.process
