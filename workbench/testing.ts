@@ -1,6 +1,6 @@
 /**
  * Simulates, fuzzes and unit-tests node programs inside a test runner. See
- * docs/library.md.
+ * docs/test_runners.md.
  *
  * @module
  */

@@ -268,15 +268,18 @@ function assertShown(block: string, text: string): void {
   assert.ok(parts.length > 1 || rest === "", `without ...: ${rest}`);
 }
 
-const transcripts = blocks("docs/testing.md", "console");
-assert.ok(transcripts.length > 0, "docs/testing.md has no console block");
+const transcripts = ["docs/testing.md", "docs/faults.md"].flatMap((page) => {
+  const found = blocks(page, "console");
+  assert.ok(found.length > 0, `${page} has no console block`);
+  return found;
+});
 
 for (const block of transcripts) {
   const [shown] = /^\$ \.\/run\.sh .*/ms.exec(block) ?? assert.fail(block);
   const [command] = shown.replaceAll(/ *\\\n */g, " ").split("\n");
   const args = command.split(" ").slice(2);
   Deno.test({
-    name: `docs: the testing guide quotes the output of ${args.join(" ")}`,
+    name: `docs: the manual quotes the output of ${args.join(" ")}`,
     ...args[0] === "fuzz" && needs("slow"),
     ...args.includes("--bin") && needs("linux-x64", "python3", "slow"),
   }, async () => {
@@ -286,8 +289,9 @@ for (const block of transcripts) {
       new URL("examples/broadcast.py", root),
       `${cwd}/mine/broadcast.py`,
     );
-    for (const file of ["sums.ts", "faults.jsonl"]) {
-      const code = codeOf("docs/testing.md", file);
+    const pageOf = { "sums.ts": "testing", "faults.jsonl": "faults" };
+    for (const [file, page] of Object.entries(pageOf)) {
+      const code = codeOf(`docs/${page}.md`, file);
       await Deno.writeTextFile(`${cwd}/mine/${file}`, code);
     }
     const { code, stdout } = await new Deno.Command(

@@ -1,7 +1,7 @@
 /**
  * Checks that the library can be published, and that its users' entry points
  * are documented. Every public symbol needs an example, and the examples in doc
- * comments and in docs/library.md must run.
+ * comments and in the manual must run.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
@@ -210,7 +210,15 @@ Deno.test(
   needs("slow"),
   async () => {
     const examples = examplesOf(await documentation());
-    for (const page of ["library", "histories", "extending"]) {
+    for (
+      const page of [
+        "library",
+        "test_runners",
+        "histories",
+        "formats",
+        "extending",
+      ]
+    ) {
       const name = `docs/${page}.md`;
       examples.set(name, codeIn(Deno.readTextFileSync(path(name))));
     }

@@ -28,7 +28,7 @@ import {
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** The page whose `yaml` blocks the tests run. */
-const page = Deno.readTextFileSync(`${root}docs/testing.md`);
+const page = Deno.readTextFileSync(`${root}docs/install.md`);
 
 const LIBRARIES: readonly string[] = Object.keys(manifest.exports)
   .filter((path) => path !== "./package.json")

@@ -114,7 +114,7 @@ export class UserProjects {
     const { folder } = await this.fromGit();
     const project = this.empty();
     await project.succeed(`npm pack "${folder}/node_modules/glomers"`);
-    const manual = Deno.readTextFileSync(`${INSTALLATION}docs/testing.md`);
+    const manual = Deno.readTextFileSync(`${INSTALLATION}docs/install.md`);
     const [install] = /^npm install .*/m.exec(manual) ?? assert.fail();
     // The second command removes the package unless the first has saved it.
     await project.succeed(`${install} && npm install`);

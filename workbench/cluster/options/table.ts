@@ -373,7 +373,7 @@ export const OPTION_TABLE = {
     flag: toggle(
       "make a run invalid if a node throws an uncaught exception, as the check " +
         "of an exercise does",
-      "[exceptions](testing.md#uncaught-exceptions)",
+      "[exceptions](findings.md#uncaught-exceptions)",
     ),
     inStages: true,
   }),
@@ -384,7 +384,7 @@ export const OPTION_TABLE = {
     flag: toggle(
       "give each node a disk, by adding `--data-dir data` to its arguments; " +
         "`data` is a folder inside the run's folder",
-      "[disks](testing.md#disks)",
+      "[disks](faults.md#disks)",
     ),
   }),
   wipe: option({
@@ -575,7 +575,7 @@ export const OPTION_TABLE = {
         help:
           "probability that a kill by the nemesis is a process crash instead of " +
           "a power failure",
-        see: "[disks](testing.md#disks)",
+        see: "[disks](faults.md#disks)",
         default: 0,
       }),
     },
@@ -686,7 +686,7 @@ export const OPTION_TABLE = {
       value: "FILE",
       help: "inject the faults in this file, one per line, such as " +
         '`{"at":1500,"do":"kill","node":"n1"}`',
-      see: "[fault scripts](testing.md#fault-scripts)",
+      see: "[fault scripts](faults.md#fault-scripts)",
       default: { file: "", steps: [] },
       read: (path) => ({ file: resolve(path), steps: readScript(path) }),
       write: ({ file }) => displayPath(file),

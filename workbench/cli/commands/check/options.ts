@@ -46,7 +46,7 @@ const mapFlag: Flag<readonly string[]> = {
   value: "ENTRY",
   help: "declare what a field or value in the file means, as in `f=kind` or " +
     "`status.acked=ok`; may be repeated",
-  see: "[mapping](histories.md#other-field-names-and-outcomes)",
+  see: "[mapping](formats.md#other-field-names-and-outcomes)",
   default: [],
   read(entry, name, earlier) {
     try {
@@ -98,30 +98,30 @@ export const checkFlags = {
     help: `read errors and counts of rows as this SQL database means them: ${
       DATABASES.join(", ")
     }`,
-    see: "[SQL logs](histories.md#sql-logs)",
+    see: "[SQL logs](sql_logs.md)",
     default: DATABASES[0],
   })),
   "convert": text({
     value: "FILE",
     help:
       "a module whose default export turns each record into standard events or operations",
-    see: "[converting](histories.md#converting-records)",
+    see: "[converting](formats.md#converting-records)",
   }),
   "print-converter": toggle(
     "print a starter for `--convert` that is filled in with the file's first record",
-    "[converting](histories.md#converting-records)",
+    "[converting](formats.md#converting-records)",
   ),
   "merge": toggle(
     "check the files as one history, assuming that they use a common clock",
-    "[several files](histories.md#one-history-from-several-files)",
+    "[several files](formats.md#one-history-from-several-files)",
   ),
   "strict": toggle(
     "reject a file that needs any interpretation other than `--map`",
-    "[strict mode](histories.md#seeing-how-a-file-is-read)",
+    "[strict mode](formats.md#seeing-how-a-file-is-read)",
   ),
   "dry-run": toggle(
     "show how the file is read, without checking it",
-    "[dry run](histories.md#seeing-how-a-file-is-read)",
+    "[dry run](formats.md#seeing-how-a-file-is-read)",
   ),
   ...maelstromVerdictFlag,
   ...reportFlags,

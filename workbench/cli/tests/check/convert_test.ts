@@ -9,7 +9,7 @@ import {
 import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
 import { assertMentions, needs } from "@glomers/test-support";
 
-const PAGE = "docs/histories.md";
+const PAGE = "docs/formats.md";
 
 const etcdExample = (name: string): string =>
   Deno.readTextFileSync(

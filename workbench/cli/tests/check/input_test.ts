@@ -4,7 +4,7 @@ import { CheckFolder, normalized } from "@glomers/test-support/system";
 import { assertMentions, assertSnapshot, needs } from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
-  new URL("../../../../docs/histories.md", import.meta.url),
+  new URL("../../../../docs/formats.md", import.meta.url),
 );
 
 /** Returns a folder that holds the page's example as `kv.csv`. */
