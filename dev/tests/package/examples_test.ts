@@ -135,7 +135,7 @@ Deno.test(
 );
 
 Deno.test(
-  "docs: docs/library.md matches the library's exports",
+  "docs: the pages about the library match its exports",
   needs("slow"),
   async () => {
     const { nodes } = await documentation();
@@ -148,7 +148,8 @@ Deno.test(
         ),
       ])
     ).map((name) => name.replace(/^NodeCore\./, "Node."));
-    const page = Deno.readTextFileSync(path("docs/library.md"));
+    const page = ["docs/library.md", "docs/test_runners.md"]
+      .map((name) => Deno.readTextFileSync(path(name))).join("\n");
     const named = [
       ...page.matchAll(/^\| \[?`([\w.]+)`|`((?:node|cluster)\.\w+)`/gm),
     ]
