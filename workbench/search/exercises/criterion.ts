@@ -56,5 +56,5 @@ export function describeStrictness(stage: Stage): string | undefined {
     ? `, and it has no partition of ${timeLimitSeconds} s`
     : "";
   return `fly.io's test does not check that ${stage.stricter}${faults}. ` +
-    "It also ignores uncaught exceptions.";
+    "It also ignores uncaught exceptions that the node survives.";
 }
