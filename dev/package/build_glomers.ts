@@ -145,7 +145,7 @@ function forNode(name: string, code: string): string {
   const isExecutable = EXECUTABLES.includes(name);
   const usesShim = isExecutable || /\b(Deno|globalEvents)\./.test(body);
   const lines = name === "glomers.js" ? ["#!/usr/bin/env node"] : [];
-  lines.push('import { JSON } from "./polyfills.js";');
+  lines.push('import { Iterator, JSON } from "./polyfills.js";');
   if (usesShim && name !== "deno.js") {
     lines.push('import { Deno, globalEvents } from "./deno.js";');
   }

@@ -17,7 +17,10 @@ export function bundleCheckers(output: string): void {
   writeBundle(`${INSTALLATION}checkers/mod.ts`, joined);
   const polyfills = import.meta.resolve("./polyfills.ts");
   const code = readFileSync(joined, "utf8");
-  writeFileSync(joined, `import { JSON } from "${polyfills}";\n${code}`);
+  writeFileSync(
+    joined,
+    `import { Iterator, JSON } from "${polyfills}";\n${code}`,
+  );
   const config = `--config=${INSTALLATION}deno.json`;
   writeBundle(joined, output, [...LOCK_FLAGS, config]);
   rmSync(joined);

@@ -34,6 +34,7 @@ const originals = new Map(
   owners.map((owner) => [owner, Object.getOwnPropertyDescriptors(owner)]),
 );
 
+const hasIterator = "Iterator" in globalThis;
 const hasRawJson = "rawJSON" in JSON;
 
 /** Restores each built-in that was replaced, and keeps the added methods. */
@@ -47,6 +48,8 @@ export function restoreBuiltIns(): void {
       Object.defineProperty(owner, key, original);
     }
   }
+  // jsdom expects each standard global to exist in a new context too.
+  if (!hasIterator) Reflect.deleteProperty(globalThis, "Iterator");
   if (hasRawJson) return;
   // The host's `stringify` does not support the values of these functions.
   Reflect.deleteProperty(JSON, "rawJSON");

@@ -18,4 +18,7 @@ export const JSON: typeof globalThis.JSON = Object.create(
   Object.getOwnPropertyDescriptors(globalThis.JSON),
 );
 
+/** `Iterator`, which is private in the same way if the host lacks it. */
+export const Iterator: typeof globalThis.Iterator = globalThis.Iterator;
+
 restoreBuiltIns();

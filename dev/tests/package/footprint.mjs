@@ -40,7 +40,7 @@ const AT_IMPORT = [
 
 /** The features that the npm package adds, but only if the runtime lacks them. */
 const POLYFILLS = [
-  ...members("", "__core-js_shared__ Iterator Map.groupBy Object.groupBy"),
+  ...members("", "__core-js_shared__ Map.groupBy Object.groupBy"),
   ...members("", "Promise.withResolvers RegExp.escape"),
   ...members("Uint8Array", "fromBase64 prototype.toBase64"),
   ...members("Map.prototype", "getOrInsert getOrInsertComputed"),
