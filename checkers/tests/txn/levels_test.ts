@@ -8,6 +8,7 @@ import {
 } from "../../dependencies/consistency_models.ts";
 import { type History } from "../../history.ts";
 import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
+import { anomalyTypes } from "../../result.ts";
 import { hasNoDependencies } from "../../txn/each_model.ts";
 import { checkLevels } from "../../txn/levels/check_levels.ts";
 import { checkListAppend } from "../../txn/list/list_append.ts";
@@ -79,12 +80,15 @@ for (const write of ["w", "append"] as const) {
           const isPassed = requested && result.valid === true &&
             hasNoDependencies(separate);
           const valid = isImplied || isPassed ? true : separate.valid;
+          const dependsOnStart = valid === true ||
+            anomalyTypes(separate).join() === "garbage-read";
           const agrees = {
             "not violated": valid === true,
             "violated": valid === false,
             // If another model fails, the initial values are not verified.
             "unknown": valid === "unknown" ||
-              valid && consistencyModels.length > 1 && result.valid !== true,
+              dependsOnStart && consistencyModels.length > 1 &&
+                result.valid !== true,
             "not checked": !options.allLevels,
           }[status];
           if (!agrees) {
