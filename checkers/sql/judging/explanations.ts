@@ -12,6 +12,7 @@ import {
   transactionStart,
 } from "../reading/sessions.ts";
 import { type SpareCell } from "../reading/columns.ts";
+import { isReturnedIn } from "../reading/results.ts";
 import { type Statement } from "../reading/words.ts";
 import {
   isCollection,
@@ -104,7 +105,7 @@ function valueInUnusedColumn(
       text: `The ${nameOf(write)} has that value in "${field}", which is not ` +
         "read as the value that it stored.",
       entry: isCollection(cell) ? "result.*=stored" : `value=${field}`,
-      answers: [ignoring(field)],
+      answers: isReturnedIn(write, field) ? [] : [ignoring(field)],
     };
   }
   return undefined;
@@ -232,6 +233,15 @@ function olderRow(
   };
 }
 
+const returnedRow = (write: Statement, field: string): Hint => ({
+  text: `The ${nameOf(write)} returned a row in "${field}". ${RECORD_VALUE}`,
+  answers: [{
+    condition: "If each write returns the value that it stored",
+    flags: mapFlags("result.*=stored"),
+  }],
+  isWeak: true,
+});
+
 function unusedColumn(
   read: Read,
   row: Row,
@@ -240,6 +250,8 @@ function unusedColumn(
   for (const statement of [read.statement, ...earlierWrites(read, row)]) {
     const [[field] = []] = spareCells(statement);
     if (field === undefined) continue;
+    // Ignoring the column of results would discard every read.
+    if (isReturnedIn(statement, field)) return returnedRow(statement, field);
     return {
       text: `The ${nameOf(statement)} has a value in "${field}", which is ` +
         "not used. If it selects the row, add " +

@@ -196,6 +196,10 @@ function returnedBy(write: Statement): Result | undefined {
   return { read: write, field: field ?? fieldOf(response, "output"), cell };
 }
 
+/** Checks whether a field has the result of RETURNING, and so that of SELECT too. */
+export const isReturnedIn = (write: Statement, field: string): boolean =>
+  write.kind === "write" && returnedBy(write)?.field === field;
+
 /** Returns the only cell in the row that a write returned, if there is one. */
 export function returnedCell(write: Statement): unknown {
   const only = (cell: unknown): unknown => {

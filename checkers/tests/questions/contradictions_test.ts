@@ -192,3 +192,22 @@ Deno.test("a proposal is accepted, even if the durations cannot be used", async 
   });
   assert.equal(history.length, 2);
 });
+
+Deno.test("no answer ignores the column of results, because that would discard every read", async () => {
+  const answersTo = async (returned: string, extra: string) => {
+    const history = await readHistory(
+      chunksOf(`session,op,key,value,rows,extra
+        a,INSERT,x,red,,
+        a,UPDATE,x,green,${returned},${extra}
+        a,SELECT,x,,"[('blue',)]",`.replaceAll(/^ +/gm, "")),
+      { map: ["transaction=none"] },
+    );
+    const { valid, answers = [] } = check(history, "rw-register");
+    assert.equal(valid, "unknown");
+    return answers.map(({ flags }) => flags[1]);
+  };
+  for (const row of [`"[('blue',)]"`, `"[('pink',)]"`]) {
+    assert.deepEqual(await answersTo(row, ""), ["result.*=stored"]);
+  }
+  assert.ok((await answersTo("", "north")).includes("ignore=extra"));
+});
