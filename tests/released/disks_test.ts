@@ -134,6 +134,7 @@ const disks = [
   { commit: "a860d343", lastWrite: 0 },
   { commit: "fb65787c", lastWrite: 0 },
   { commit: "b8b60d52", lastWrite: 1 },
+  { commit: "378cadff", lastWrite: 3 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

@@ -23,6 +23,7 @@ export const RELEASES: readonly string[] = [
   "a860d343",
   "fb65787c",
   "b8b60d52",
+  "378cadff",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

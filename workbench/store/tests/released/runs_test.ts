@@ -36,6 +36,8 @@ const runs = [
   { of: "fb65787c", name: "broadcast", operations: 20, messages: 87 },
   { of: "b8b60d52", name: "lin-kv", operations: 41, messages: 274 },
   { of: "b8b60d52", name: "broadcast", operations: 17, messages: 83 },
+  { of: "378cadff", name: "lin-kv", operations: 44, messages: 280 },
+  { of: "378cadff", name: "broadcast", operations: 15, messages: 83 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
