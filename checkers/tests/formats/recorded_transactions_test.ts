@@ -63,7 +63,7 @@ recorder.transact(1, lambda reader: reader.read("x", versions[0]))
 
 Deno.test(
   "the Python recorder keeps a transaction's writes, however it ends",
-  needs("python3"),
+  needs("python3", "slow"),
   async () => {
     for (const [ending, expected] of ENDINGS) {
       using folder = folderWith({});
