@@ -12,7 +12,7 @@ for (
 ) {
   Deno.test(
     `bundler: ${entry} includes the licenses of all its packages`,
-    needs(entry !== "report" && "slow"),
+    needs("slow"),
     () => {
       const code = bundle(entry);
       const licenses = code.slice(code.lastIndexOf("/*! ") + "/*".length);

@@ -277,19 +277,24 @@ for (
     "workbench/cli/commands/test.ts",
   ]
 ) {
-  Deno.test(`report: ${program} starts without the report's modules or a parser`, () => {
-    const loaded = startupModules(program);
-    assert.ok(
-      loaded.some((url) => url.endsWith("lib/protocol/errors.ts")),
-      program,
-    );
-    assert.deepEqual(
-      loaded.filter((url) =>
-        /\/workbench\/(viewer|analysis)\/|^npm:(acorn|sucrase|papaparse)/.test(
-          url,
-        )
-      ),
-      [],
-    );
-  });
+  Deno.test(
+    `report: ${program} starts without the report's modules or a parser`,
+    needs("slow"),
+    () => {
+      const loaded = startupModules(program);
+      assert.ok(
+        loaded.some((url) => url.endsWith("lib/protocol/errors.ts")),
+        program,
+      );
+      assert.deepEqual(
+        loaded.filter((url) =>
+          /\/workbench\/(viewer|analysis)\/|^npm:(acorn|sucrase|papaparse)/
+            .test(
+              url,
+            )
+        ),
+        [],
+      );
+    },
+  );
 }

@@ -40,7 +40,7 @@ const runs: readonly (readonly [string, Program, string])[] = [
 for (const [name, program, flags] of runs) {
   Deno.test(
     `check: checking a stored run of ${name}.ts writes identical files`,
-    needs(name !== "counter" && "slow"),
+    needs("slow"),
     async () => {
       using kept = await simulateAndStore(program, flags);
       using desk = new CheckFolder();

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { needs } from "@glomers/test-support";
 import { UsageError } from "@glomers/flags";
 import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
@@ -80,39 +81,46 @@ const idsOf = (packets: readonly Packet[]): number[] =>
   packets.filter(({ src }) => src !== "c0").map(({ id }) => id);
 const ascending = (ids: number[]): number[] => ids.toSorted((a, b) => a - b);
 
-Deno.test("ordered links: random faults only stall a link or lose a suffix", async () => {
-  for (let seed = 0; seed < 100; seed++) {
-    const random = new Random(`${seed}`);
-    const { network, sent, received, lost, advance } = orderedNetwork(random, {
-      delivery: random.pick(["maelstrom", "independent"] as const),
-      downQueue: random.pick([2, 50, Infinity]),
-      pLoss: random.pick([0, 0.1]),
-      pDuplicate: 0.1,
-    });
-    for (let step = 0; step < 200; step++) {
-      network.send(random.pick(NODES), random.pick(NODES), { type: "note" });
-      if (random.chance(0.3)) injectFault(network, random, sent.length);
-      if (random.chance(0.2)) await advance(random.integer(15));
-    }
-    for (const id of NODES) {
-      network.bringUp(id);
-      network.releaseBacklog(id);
-    }
-    await advance(60_000);
-
-    for (const link of Map.groupBy(received, linkOf).values()) {
-      assert.deepEqual(idsOf(link), ascending(idsOf(link)), `seed ${seed}`);
-    }
-    const settled = idsOf([...received, ...lost.map(([packet]) => packet)]);
-    assert.deepEqual(ascending(settled), idsOf(sent), `seed ${seed}`);
-    for (const [packet, sentCount] of lost) {
-      const survivors = sent.slice(packet.id, sentCount).filter((later) =>
-        linkOf(later) === linkOf(packet) && received.includes(later)
+Deno.test(
+  "ordered links: random faults only stall a link or lose a suffix",
+  needs("slow"),
+  async () => {
+    for (let seed = 0; seed < 100; seed++) {
+      const random = new Random(`${seed}`);
+      const { network, sent, received, lost, advance } = orderedNetwork(
+        random,
+        {
+          delivery: random.pick(["maelstrom", "independent"] as const),
+          downQueue: random.pick([2, 50, Infinity]),
+          pLoss: random.pick([0, 0.1]),
+          pDuplicate: 0.1,
+        },
       );
-      assert.deepEqual(idsOf(survivors), [], `seed ${seed}`);
+      for (let step = 0; step < 200; step++) {
+        network.send(random.pick(NODES), random.pick(NODES), { type: "note" });
+        if (random.chance(0.3)) injectFault(network, random, sent.length);
+        if (random.chance(0.2)) await advance(random.integer(15));
+      }
+      for (const id of NODES) {
+        network.bringUp(id);
+        network.releaseBacklog(id);
+      }
+      await advance(60_000);
+
+      for (const link of Map.groupBy(received, linkOf).values()) {
+        assert.deepEqual(idsOf(link), ascending(idsOf(link)), `seed ${seed}`);
+      }
+      const settled = idsOf([...received, ...lost.map(([packet]) => packet)]);
+      assert.deepEqual(ascending(settled), idsOf(sent), `seed ${seed}`);
+      for (const [packet, sentCount] of lost) {
+        const survivors = sent.slice(packet.id, sentCount).filter((later) =>
+          linkOf(later) === linkOf(packet) && received.includes(later)
+        );
+        assert.deepEqual(idsOf(survivors), [], `seed ${seed}`);
+      }
     }
-  }
-});
+  },
+);
 
 Deno.test("ordered links: a restarted node can hear from a peer before its init_ok", async () => {
   const { network, received, advance } = orderedNetwork(new Random("restart"));

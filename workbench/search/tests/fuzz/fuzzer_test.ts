@@ -55,7 +55,7 @@ const clientEvents = ({ history }: Simulation) =>
 for (const [name, program, flags] of subjects) {
   Deno.test(
     `fuzzer: the recorded script reproduces every message of a run of ${name}`,
-    needs(name === "Kafka" && "slow"),
+    needs("slow"),
     async () => {
       let steps = 0;
       for (let number = 1; number <= sized({ quick: 3, full: 100 }); number++) {
@@ -189,26 +189,30 @@ async function shrunkRace(runs: number) {
   return { ...await reduceFailure(found, runner, { runs }), runner };
 }
 
-Deno.test("fuzzer: a failure shrinks to necessary steps and keeps the fixed settings", async () => {
-  const { run, runner, stoppedBy, explanation } = await shrunkRace(3000);
-  assert.equal(stoppedBy, undefined);
-  assert.deepEqual([run.nodeIds.length, run.diskLatencyMs], [2, 0.3]);
-  assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
-  const steps = run.faultScript?.steps ?? [];
-  assert.ok(0 < steps.length && steps.length <= 4);
-  for (const step of steps) {
-    const faultScript = {
-      file: "",
-      steps: steps.filter((other) => other !== step),
-    };
-    const { kinds } = await runner.run({ run: { ...run, faultScript } });
-    assert.ok(!kinds.includes("duplicated"), step.do);
-  }
-  assert.deepEqual(explanation?.randomChoices, []);
-  const texts = explanation.timeline.map(({ text }) => text);
-  assert.ok(texts.some((text) => /and restarted/.test(text)));
-  assert.equal(texts.filter((text) => /generate_ok/.test(text)).length, 2);
-});
+Deno.test(
+  "fuzzer: a failure shrinks to necessary steps and keeps the fixed settings",
+  needs("slow"),
+  async () => {
+    const { run, runner, stoppedBy, explanation } = await shrunkRace(3000);
+    assert.equal(stoppedBy, undefined);
+    assert.deepEqual([run.nodeIds.length, run.diskLatencyMs], [2, 0.3]);
+    assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
+    const steps = run.faultScript?.steps ?? [];
+    assert.ok(0 < steps.length && steps.length <= 4);
+    for (const step of steps) {
+      const faultScript = {
+        file: "",
+        steps: steps.filter((other) => other !== step),
+      };
+      const { kinds } = await runner.run({ run: { ...run, faultScript } });
+      assert.ok(!kinds.includes("duplicated"), step.do);
+    }
+    assert.deepEqual(explanation?.randomChoices, []);
+    const texts = explanation.timeline.map(({ text }) => text);
+    assert.ok(texts.some((text) => /and restarted/.test(text)));
+    assert.equal(texts.filter((text) => /generate_ok/.test(text)).length, 2);
+  },
+);
 
 Deno.test("fuzzer: shrinking stops at its budget of runs, and says so", async () => {
   const { run, runner, stoppedBy, runs } = await shrunkRace(6);

@@ -177,7 +177,7 @@ for (
 ) {
   Deno.test(
     `library copy: an edited copy that is imported ${how} is simulated`,
-    needs(how !== "by name" && "slow"),
+    needs("slow"),
     async () => {
       const { valid, text } = await runEcho(imports, copyWith(additions));
       assert.equal(valid, false);
