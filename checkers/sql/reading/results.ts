@@ -196,7 +196,7 @@ function returnedBy(write: Statement): Result | undefined {
   return { read: write, field: field ?? fieldOf(response, "output"), cell };
 }
 
-/** Checks whether a field has the result of RETURNING, and so that of SELECT too. */
+/** Checks whether a field has the result of RETURNING, which SELECT may share. */
 export const isReturnedIn = (write: Statement, field: string): boolean =>
   write.kind === "write" && returnedBy(write)?.field === field;
 
