@@ -5,7 +5,7 @@
  * Sends and offset commits are commands to a replicated state machine. Every
  * node applies the same commands in the same order, so all nodes agree on the
  * offsets and can serve polls from memory. This file defines the commands, and
- * eight files in lib/blocks/ order them. lessons/kafka/4_one_log_of_all.ts shows
+ * nine files in lib/blocks/ order them. lessons/kafka/4_one_log_of_all.ts shows
  * the idea in one file. A send to n1 takes these steps:
  *
  * 1. n1 puts the command into a batch with others that are waiting (groups.ts).
@@ -21,7 +21,9 @@
  * If the owner does not answer, n1 writes the slot itself, and may send later
  * batches to another writer. If it keeps losing slots, it asks their winner for
  * help (helping.ts). The nodes skip a batch that was written twice. A node that
- * hears of no new slot polls lin-kv (log_polling.ts and idle_reports.ts).
+ * has missed slots, or hears of no new one, reads lin-kv (log_reader.ts and
+ * idle_reports.ts). How long it waits first depends on whether the network seems
+ * slow or cut (network_guess.ts).
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills:

@@ -32,6 +32,8 @@ export class Helping<B> {
   #announced: B[] = [];
   /** The time at which this node last found a call in the log, in ms. */
   #calledAt = -Infinity;
+  /** The time at which it last found a call or may have missed one, in ms. */
+  #helpsSince = -Infinity;
   #isCalling = false;
   #pause: Timer | undefined;
 
@@ -42,12 +44,17 @@ export class Helping<B> {
     private readonly options: HelpingOptions<B>,
   ) {}
 
-  get #callAge(): number {
-    return Math.abs(this.node.now() - this.#calledAt); // The clock may jump.
+  #since(time: number): number {
+    return Math.abs(this.node.now() - time); // The clock may jump.
   }
 
   onCall(): void {
-    this.#calledAt = this.node.now();
+    this.#calledAt = this.#helpsSince = this.node.now();
+  }
+
+  /** Records that this node has skipped slots, which may have held a call. */
+  onSkip(): void {
+    this.#helpsSince = this.node.now();
   }
 
   /**
@@ -59,7 +66,9 @@ export class Helping<B> {
     this.#announced = options.unapplied([...this.#announced, ...batches]);
     if (this.#announced.length === 0) return;
     linKv.write(this.prefix + id, this.#announced, retry);
-    if (this.#isCalling || this.#callAge < HELP_PERIOD / 2) return;
+    if (this.#isCalling || this.#since(this.#calledAt) < HELP_PERIOD / 2) {
+      return;
+    }
     this.#isCalling = true;
     await options.call().finally(() => this.#isCalling = false);
   }
@@ -67,7 +76,7 @@ export class Helping<B> {
   /** Writes the batches that peers have announced, if one has called for help. */
   help(): void {
     const { node } = this;
-    if (this.#pause !== undefined || this.#callAge > HELP_PERIOD) return;
+    if (this.#pause || this.#since(this.#helpsSince) > HELP_PERIOD) return;
     const pause = READ_INTERVAL * node.ids.length;
     this.#pause = node.after(pause, () => this.#pause = undefined);
     for (const peer of node.peers) this.#writeFor(peer);

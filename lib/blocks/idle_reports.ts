@@ -6,24 +6,32 @@
  */
 import { message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
-import { natural } from "../protocol/shapes.ts";
-import { SILENCE } from "./log_polling.ts";
+import { integer, natural, optional } from "../protocol/shapes.ts";
+import { SILENCE } from "./log_reader.ts";
+import { type NetworkGuess } from "./network_guess.ts";
 
-/** A report that the sender is idle and has applied `length` slots. */
-const idle = message("log_idle", { length: natural });
+/**
+ * A report that the sender is idle and has applied `length` slots. `echo` is
+ * the `sentAt` of the receiver's last report, plus the time since it arrived,
+ * so that the receiver can measure a round trip. Older releases omit both.
+ */
+const idle = message("log_idle", {
+  length: natural,
+  sentAt: optional(integer),
+  echo: optional(integer),
+});
 
 /** How long a report may be overdue, in multiples of lin-kv's usual delay. */
 const TOLERANCE = 4;
-/** The duration of a poll at a latency of 200 ms, which counts as slow. */
-const SLOW_POLL = 400;
-/** lin-kv's usual delay at that latency, which is three round trips. */
-const SLOW_USUAL_DELAY = 3 * SLOW_POLL;
 
+/** What a node knows from a peer's reports. */
 interface Report {
   /** The greatest length that the peer has reported. */
   readonly length: number;
-  /** The round in which the peer's last report arrived. */
-  readonly round: number;
+  /** When the last report was sent, by the peer's clock, in ms. */
+  readonly sentAt: number | undefined;
+  /** When it arrived, by this node's clock, in ms. */
+  readonly arrivedAt: number;
 }
 
 /**
@@ -41,44 +49,43 @@ interface Report {
  * a node behind for several seconds.
  */
 export class IdleReports {
-  readonly #node: Node;
   readonly #reports = new Map<string, Report>();
-  /** The number of idle rounds so far. Unlike the clock, it never jumps. */
-  #round = 0;
 
-  constructor(node: Node) {
-    this.#node = node;
-    node.on(idle, ({ length }, { src }) => {
+  constructor(
+    private readonly node: Node,
+    private readonly network: NetworkGuess,
+  ) {
+    node.on(idle, ({ length, sentAt, echo }, { src }) => {
       if (!node.peers.includes(src)) return;
+      if (echo !== undefined) network.onRoundTrip(echo);
       this.#reports.set(src, {
         length: Math.max(length, this.#reports.get(src)?.length ?? 0),
-        round: this.#round,
+        sentAt,
+        arrivedAt: Math.round(node.now()),
       });
     });
   }
 
   /**
-   * Begins a round by reporting this node's length. Call it whenever the log
-   * is about to poll.
+   * Reports this node's length. Call it whenever the log is about to poll.
    *
-   * @param pollTime the duration of a recent poll, in ms
    * @returns whether another node may have applied more slots
    */
-  exchange(length: number, pollTime: number): boolean {
-    this.#round++;
-    const { id, ids: [first], peers, linKv } = this.#node;
+  exchange(length: number): boolean {
+    const { node, network } = this;
+    const { id, ids: [first], peers } = node;
     if (peers.length === 0) return false;
-    // A pause can distort the usual delay, and two polls can be slow by chance.
-    if (pollTime < SLOW_POLL || linKv.usualDelay < SLOW_USUAL_DELAY) {
-      return true;
-    }
-    const partners = id === first ? peers : [first];
-    for (const peer of partners) this.#node.send(peer, idle({ length }));
-    const maxAge = 1 + Math.ceil(TOLERANCE * linKv.usualDelay / SILENCE);
-    return partners.some((peer) => {
+    if (!network.isVerySlow) return true;
+    const now = Math.round(node.now());
+    const maxAge = 2 * SILENCE + TOLERANCE * network.usualDelay;
+    let mayBeBehind = false;
+    for (const peer of id === first ? peers : [first]) {
       const report = this.#reports.get(peer);
-      return report === undefined || report.length > length ||
-        this.#round - report.round > maxAge;
-    });
+      const echo = report?.sentAt && report.sentAt + now - report.arrivedAt;
+      node.send(peer, idle({ length, sentAt: now, echo }));
+      mayBeBehind ||= report === undefined || report.length > length ||
+        Math.abs(now - report.arrivedAt) > maxAge; // The clock may jump.
+    }
+    return mayBeBehind;
   }
 }

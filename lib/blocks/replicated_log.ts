@@ -5,10 +5,10 @@
  * @module
  */
 import { type Node } from "../node/node.ts";
-import { type Timer } from "../node/runtime.ts";
 import { type Shape, string, tuple } from "../protocol/shapes.ts";
-import { LogPolling } from "./log_polling.ts";
-import { SlotLog } from "./slots.ts";
+import { LogReader, SEGMENT_SLOTS } from "./log_reader.ts";
+import { NetworkGuess } from "./network_guess.ts";
+import { range, SlotLog } from "./slots.ts";
 
 /** The options of {@linkcode ReplicatedLog}, which define its entries. */
 export interface ReplicatedLogOptions<T> {
@@ -36,6 +36,12 @@ export interface ReplicatedLogOptions<T> {
    * @default the node always polls
    */
   readonly onIdle?: (length: number, pollTime: number) => boolean;
+  /**
+   * @internal Called with each segment that a node reads after startup. Returns
+   * whether `apply` may receive it in place of its slots. Without this option,
+   * `apply` receives merged entries only during startup.
+   */
+  readonly onSegment?: (segment: T) => boolean;
 }
 
 /**
@@ -43,18 +49,6 @@ export interface ReplicatedLogOptions<T> {
  * incarnation, so that a node can recognize its own proposal.
  */
 type Chosen<T> = [proposal: string, entry: T];
-
-/**
- * The number of slots that are merged into one segment, to speed up restarts.
- */
-const SEGMENT_SLOTS = 128;
-/** The maximum number of slots that can follow the last stored segment. */
-const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
-/**
- * The minimum time that a node waits for a missing slot to arrive in a message
- * before reading it from lin-kv, in ms.
- */
-const REORDERING = 100;
 
 /**
  * A log in lin-kv whose entries all nodes apply in the same order, so that they
@@ -65,10 +59,10 @@ const REORDERING = 100;
  * own proposals and from other nodes' messages. They fall back to reading
  * lin-kv when a slot is missing or when no new slot has arrived for 750 ms.
  *
- * To save a restarted node requests, every 128 slots are merged and stored
- * again as a *segment*. Segment `i` is stored before any node writes the first
- * slot of segment `i + 2`. A restarted node reads the segments first, and then
- * the remaining slots. Client requests wait until it has applied the whole log.
+ * To save requests, every 128 slots are merged and stored again as a *segment*.
+ * Segment `i` is stored before any node writes the first slot of segment
+ * `i + 2`. A restarted node reads the segments first, and then the remaining
+ * slots. Client requests wait until it has applied the whole log.
  *
  * @example
  * ```ts
@@ -97,12 +91,15 @@ const REORDERING = 100;
  * ```
  */
 export class ReplicatedLog<T extends NonNullable<unknown>> {
+  /** @internal The node's guesses, on which safety does not depend. */
+  readonly network: NetworkGuess;
+
   readonly #node: Node;
   readonly #options: ReplicatedLogOptions<T>;
   readonly #slots: SlotLog<Chosen<T>, null>;
   readonly #segments: SlotLog<T, null>;
   /** Decides when and how far to read. Safety does not depend on it. */
-  readonly #polling: LogPolling;
+  readonly #reader: LogReader;
 
   /** The next slot to apply. */
   #next = 0;
@@ -115,6 +112,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * The slots that are waiting for an earlier slot before they can be applied.
    */
   readonly #early = new Map<number, T | null>();
+  /** The segments that are waiting in the same way, keyed by segment number. */
+  readonly #earlySegments = new Map<number, T>();
+  /** The first segment that this node has not found in lin-kv. */
+  #unreadSegment = 0;
 
   /**
    * The index that follows the last slot for which this node has proposed an
@@ -134,14 +135,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   #saved: Promise<void> = Promise.resolve();
 
   #recovery: Promise<void> | undefined;
-  /** Whether all segments have been read. Slots can be applied only then. */
-  #isApplying = false;
   #isReady = false;
-  #gapTimer: Timer | undefined;
-  /** The most recently started read of segments or slots. */
-  #reading: Promise<void> | undefined;
-  /** The read that is queued behind `#reading`, if any. */
-  #nextReading: Promise<void> | undefined;
 
   /**
    * Creates a node's copy of a log. Call this in the program function.
@@ -156,10 +150,14 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const slot = tuple<Chosen<T>>(string, shape);
     this.#slots = new SlotLog(node.linKv, name, slot, null);
     this.#segments = new SlotLog(node.linKv, `${name}/segment`, shape, null);
-    this.#polling = new LogPolling(node, {
+    this.network = new NetworkGuess(node);
+    this.#reader = new LogReader(node, this.network, {
       length: () => this.#next,
-      readMissing: (end) => this.#readMissing(end),
-      catchUp: () => this.catchUp(),
+      lastWaiting: () => this.#early.keys().reduce((a, b) => Math.max(a, b), 0),
+      isReady: () => this.#isReady,
+      readSlots: (end) => this.#readSlots(end),
+      readSegments: (count) => this.#readSegments(count),
+      appliesSegments: options.onSegment !== undefined,
       onIdle: options.onIdle ?? (() => true),
     });
     node.reveal("replicated-log", { name, log: this, unsaved: this.#unsaved });
@@ -259,49 +257,59 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   learn(slot: number, entry: T): void {
-    this.#polling.onReport();
+    this.network.onReport();
     this.#learnLatest(slot, entry);
-    if (!this.#isApplying || this.#early.size === 0) return;
-    // On a slow network, the missing message is likely to arrive before the
-    // reply to a read would.
-    const wait = Math.max(REORDERING, this.#node.linKv.usualDelay / 2);
-    this.#gapTimer ??= this.#node.after(wait, async () => {
-      await Promise.allSettled([this.#reading]); // That read may fill the gaps.
-      if (this.#early.size > 0) await this.#fillGaps();
-      this.#gapTimer = undefined;
-    });
+    if (this.#isReady && this.#early.size > 0) this.#reader.onGap();
   }
 
   #learn(slot: number, chosen: T | null): void {
     if (slot < this.#next) return;
     this.#early.set(slot, chosen);
-    if (this.#isApplying) this.#applyInOrder();
+    // During startup, a segment is likely to include the slot.
+    if (this.#isReady) this.#applyInOrder();
   }
 
   /** Learns a slot that has just been written, which postpones the next poll. */
   #learnLatest(slot: number, entry: T): void {
     const before = this.#next;
     this.#learn(slot, entry);
-    this.#polling.onLatestSlot({ hasGrown: this.#next > before });
+    this.network.onLatestSlot();
+    if (this.#next > before) this.#reader.onGrowth();
   }
 
   #learnFromStore(slot: number, chosen: Chosen<T> | null): void {
-    if (chosen !== null) this.#options.onRead?.(slot, chosen[1]);
+    if (chosen && this.#isReady) this.#options.onRead?.(slot, chosen[1]);
     this.#learn(slot, chosen && chosen[1]);
   }
 
   #applyInOrder(): void {
-    for (let entry; (entry = this.#early.get(this.#next)) !== undefined;) {
-      this.#early.delete(this.#next);
-      const segment = Math.floor(this.#next / SEGMENT_SLOTS);
-      if (this.#next++ % SEGMENT_SLOTS === 0) {
-        this.#unsaved.set(segment, []);
-        this.#unsaved.delete(segment - 2); // That segment is already saved.
-      }
-      if (entry === null) continue;
-      const applied = this.#options.apply(entry);
-      this.#unsaved.get(segment)?.push(applied);
+    for (;;) {
+      const segment = this.#earlySegments.get(this.#next / SEGMENT_SLOTS);
+      const entry = this.#early.get(this.#next);
+      if (segment !== undefined) this.#applySegment(segment);
+      else if (entry !== undefined) this.#applySlot(entry);
+      else return;
     }
+  }
+
+  #applySlot(entry: T | null): void {
+    this.#early.delete(this.#next);
+    const segment = Math.floor(this.#next / SEGMENT_SLOTS);
+    if (this.#next++ % SEGMENT_SLOTS === 0) {
+      this.#unsaved.set(segment, []);
+      this.#unsaved.delete(segment - 2); // That segment is already saved.
+    }
+    if (entry === null) return;
+    const applied = this.#options.apply(entry);
+    this.#unsaved.get(segment)?.push(applied);
+  }
+
+  #applySegment(segment: T): void {
+    this.#earlySegments.delete(this.#next / SEGMENT_SLOTS);
+    this.#unsaved.clear(); // Segments are saved in order.
+    for (let i = 0; i < SEGMENT_SLOTS; i++) this.#early.delete(this.#next + i);
+    this.#next += SEGMENT_SLOTS;
+    this.#options.apply(segment);
   }
 
   /**
@@ -322,52 +330,36 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   catchUp(): Promise<void> {
-    // A read that is already running may have reached the end of the log before
-    // this call, so queue another read.
-    return this.#nextReading ??= this.#readAfter(this.#reading);
+    return this.#reader.readToEnd();
   }
 
-  async #readAfter(reading: Promise<void> | undefined): Promise<void> {
-    await Promise.allSettled([reading]); // That read's caller handles errors.
-    this.#nextReading = undefined;
-    this.#reading = this.#readToEnd();
-    await this.#reading;
-  }
-
-  /**
-   * Reads slots from lin-kv until it finds an empty one. Messages from peers
-   * may be outdated, so only lin-kv can show where the log currently ends.
-   */
-  #readToEnd(): Promise<void> {
-    return this.#isReady ? this.#polling.readToEnd() : this.#readBacklog();
-  }
-
-  /**
-   * Reads to the end of the log in a few round trips. A node uses this when it
-   * has just started.
-   */
-  async #readBacklog(): Promise<void> {
-    const first = this.#next;
-    const found = await this.#slots.readFrom(first, MAX_BACKLOG);
-    found.forEach((chosen, i) => this.#learn(first + i, chosen && chosen[1]));
-  }
-
-  /** Reads the slots before `end` that this node does not know yet. */
-  async #readMissing(end: number): Promise<void> {
-    const first = this.#next;
-    const missing = Array.from({ length: end - first }, (_, i) => first + i)
-      .filter((slot) => !this.#early.has(slot));
-    await Promise.all(missing.map(async (slot) => {
-      const chosen = await this.#slots.read(slot);
-      if (chosen !== undefined) this.#learnFromStore(slot, chosen);
-    }));
-  }
-
-  /** Reads the missing slots before the last known one. */
-  #fillGaps(): Promise<void> {
-    return this.#readMissing(
-      this.#early.keys().reduce((a, b) => Math.max(a, b)),
+  /** Reads the unknown slots before `end`. Returns false if one is empty. */
+  async #readSlots(end: number): Promise<boolean> {
+    if (end <= this.#next) return true;
+    const missing = range(this.#next, end).filter((slot) =>
+      !this.#early.has(slot) &&
+      !this.#earlySegments.has(Math.floor(slot / SEGMENT_SLOTS))
     );
+    const found = await this.#slots.readMany(missing);
+    for (const [slot, chosen] of found) this.#learnFromStore(slot, chosen);
+    this.#applyInOrder();
+    return found.size === missing.length;
+  }
+
+  /** Reads the next `count` segments. Returns false if one is empty. */
+  async #readSegments(count: number): Promise<boolean> {
+    const ahead = Math.ceil(this.#next / SEGMENT_SLOTS);
+    const first = Math.max(ahead, this.#unreadSegment);
+    const found = await this.#segments.readMany(range(first, first + count));
+    this.#unreadSegment = first + found.size;
+    for (const [index, segment] of found) {
+      // The node reads the slots of a segment that it cannot use.
+      if (segment === null || index * SEGMENT_SLOTS < this.#next) continue;
+      if (this.#isReady && !this.#options.onSegment?.(segment)) continue;
+      this.#earlySegments.set(index, segment);
+    }
+    this.#applyInOrder();
+    return found.size === count;
   }
 
   /**
@@ -382,28 +374,13 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     }
   }
 
-  /** Applies all segments. After that, slots can be applied. */
-  async #readSegments(): Promise<void> {
-    for (const segment of await this.#segments.readFrom(0)) {
-      if (segment === null) break; // The segment is invalid, so read its slots.
-      this.#options.apply(segment);
-      this.#next += SEGMENT_SLOTS;
-    }
-    for (const slot of this.#early.keys()) {
-      if (slot < this.#next) this.#early.delete(slot);
-    }
-    this.#isApplying = true;
-    this.#applyInOrder();
-  }
-
   /**
    * Applies the whole log, then starts polling for slots that no message has
    * reported.
    */
   async #recover(): Promise<void> {
-    const segments = this.#reading = this.#readSegments();
-    await Promise.all([segments, this.catchUp()]);
+    await this.catchUp();
     this.#isReady = true;
-    this.#polling.start();
+    this.#reader.startPolling();
   }
 }

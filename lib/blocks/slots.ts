@@ -14,6 +14,8 @@ const once = { timeout: 60_000 };
 const SHORT_LOG = 256;
 /** The number of reads that sample a longer log. */
 const SAMPLES = 16;
+/** The number of reads at the end of a queue that are retried. */
+const RETRIED = 16;
 
 /**
  * A log of numbered slots under one key prefix in a linearizable store. Each
@@ -141,6 +143,35 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   }
 
   /**
+   * @internal Reads slots in one round trip, unless messages are lost. Returns
+   * their values by index, in order and up to the first empty slot.
+   */
+  async readMany(indices: readonly number[]): Promise<Map<number, T | Other>> {
+    const replies = new Map<number, T | Other | undefined>();
+    let firstEmpty = Infinity;
+    const read = async (index: number, options?: KVOptions): Promise<void> => {
+      const value = await this.read(index, options);
+      replies.set(index, value);
+      if (value === undefined) firstEmpty = Math.min(firstEmpty, index);
+    };
+
+    // Retrying reads that are merely queued would lengthen the queue, so only
+    // the last few are retried. Their replies show that the queue has drained.
+    const queued = indices.slice(0, -RETRIED);
+    const attempts = queued.map((index) => read(index, once));
+    Promise.allSettled(attempts); // The reads that fail are repeated below.
+    await Promise.all(indices.slice(-RETRIED).map((index) => read(index)));
+    await Promise.all(queued.map((index, i) => {
+      if (replies.has(index) || index > firstEmpty) return undefined;
+      // The first attempt may only be late, and then saves a round trip.
+      const repeat = read(index);
+      return Promise.race([repeat, attempts[i].catch(() => repeat)]);
+    }));
+    const found = indices.filter((index) => index < firstEmpty);
+    return new Map(found.map((i) => [i, replies.get(i) as T | Other]));
+  }
+
+  /**
    * Reads all slots from `first` up to the first empty slot. The first round
    * trip reads slot `first`, and the second probes the offsets 1, 2, 4, 8 and so
    * on to bound the log's length. The last reads the remaining slots. Above 256
@@ -172,39 +203,37 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
     const found = new Map<number, T | Other>();
     /** The upper bound on the number of slots to return. */
     let end = expected;
-    const read = async (offset: number, options?: KVOptions): Promise<void> => {
-      const value = await this.read(first + offset, options);
+    const read = async (offset: number): Promise<void> => {
+      const value = await this.read(first + offset);
       if (value === undefined) end = Math.min(end, offset);
       else found.set(offset, value);
     };
-    const readAll = (offsets: number[]) =>
-      Promise.all(offsets.map((offset) => read(offset)));
-    const missing = () => range(end).filter((offset) => !found.has(offset));
+    const readAll = (offsets: number[]) => Promise.all(offsets.map(read));
+    const missing = () => range(0, end).filter((offset) => !found.has(offset));
 
     await read(0);
     if (end === 0) return [];
-    await readAll(range(Math.log2(expected)).map((i) => 2 ** i));
+    await readAll(range(0, Math.log2(expected)).map((i) => 2 ** i));
     // The log may have grown since a probe found an empty slot.
     end = Math.max(2 * Math.max(...found.keys()), 1);
     if (end > SHORT_LOG) {
       const step = end / 2 / SAMPLES;
-      await readAll(range(SAMPLES).map((i) => end - 1 - i * step));
-      // Retrying reads that are merely queued would lengthen the queue, so only
-      // the last few are retried. Their replies show that the queue has drained.
-      // Any other read that has not succeeded by then is repeated below.
-      const offsets = missing();
-      const last = offsets.splice(-SAMPLES);
-      Promise.allSettled(offsets.map((offset) => read(offset, once)));
-      await readAll(last);
+      await readAll(range(0, SAMPLES).map((i) => end - 1 - i * step));
+      const indices = missing().map((offset) => first + offset);
+      const values = await this.readMany(indices);
+      values.forEach((value, index) => found.set(index - first, value));
+      if (values.size < indices.length) end = indices[values.size] - first;
     }
     await readAll(missing());
-    const values = range(end).map((offset) => found.get(offset) as T | Other);
+    const values = range(0, end).map((offset) =>
+      found.get(offset) as T | Other
+    );
     if (end < expected) return values;
     return values.concat(await this.readFrom(first + end, expected));
   }
 }
 
-/** Lists the integers from 0 to `length - 1`. */
-function range(length: number): number[] {
-  return Array.from({ length }, (_, i) => i);
+/** Lists the integers from `start` up to, but not including, `end`. */
+export function range(start: number, end: number): number[] {
+  return Array.from({ length: end - start }, (_, i) => start + i);
 }

@@ -178,8 +178,6 @@ export class StateMachine<C, R> {
   readonly #inFlight = new Map<number, (results: R[]) => void>();
   readonly #writers: WriterChoice;
   readonly #helping: Helping<Batch<C>>;
-  /** The number of `written` messages that have arrived. */
-  #reports = 0;
   /** The number of slots that this node has had to read from lin-kv. */
   #slotsRead = 0;
   /** Queues batches for the next available log slot. */
@@ -203,7 +201,6 @@ export class StateMachine<C, R> {
     const { command, apply, interval = 2, patience = PIPELINE_DELAY } = options;
     this.#node = node;
     this.#apply = apply;
-    this.#writers = new WriterChoice(node);
     const batch = tuple<Batch<C>>(string, natural, array(command));
     // Reject empty lists. Otherwise, a `[]` written by another program could be
     // mistaken for a segment, and a restarted node would skip that segment's
@@ -213,7 +210,6 @@ export class StateMachine<C, R> {
     this.#written = message("written", {
       slots: array(tuple<Slot<C>>(natural, batches)),
     });
-    const idleReports = new IdleReports(node);
     this.#log = new ReplicatedLog(node, name, {
       shape: batches,
       apply: (batches) => batches.filter((batch) => this.#applyOnce(batch)),
@@ -222,8 +218,11 @@ export class StateMachine<C, R> {
         this.#slotsRead++;
         this.#relayLater([index, batches]);
       },
-      onIdle: (length, pollTime) => idleReports.exchange(length, pollTime),
+      onSegment: (batches) => this.#acceptSegment(batches),
+      onIdle: (length) => idleReports.exchange(length),
     });
+    const idleReports = new IdleReports(node, this.#log.network);
+    this.#writers = new WriterChoice(node, this.#log.network);
     this.submit = groupCommit(
       node,
       0,
@@ -253,7 +252,6 @@ export class StateMachine<C, R> {
     });
     node.on(this.#written, ({ slots }, { src }) => {
       this.#refuseClients(src);
-      this.#reports++;
       this.#writers.heardFrom(src);
       for (const [index, batches] of slots) this.#log.learn(index, batches);
     });
@@ -304,6 +302,16 @@ export class StateMachine<C, R> {
     return true;
   }
 
+  /**
+   * Decides whether a segment may replace its slots. It has no calls for help,
+   * and cannot provide the results of one batch, because it merges them all.
+   */
+  #acceptSegment(batches: readonly Batch<C>[]): boolean {
+    if (batches.some(([, number]) => this.#inFlight.has(number))) return false;
+    this.#helping.onSkip();
+    return true;
+  }
+
   // ------------------------------------------------------- submitting commands
 
   async #start(): Promise<void> {
@@ -333,12 +341,12 @@ export class StateMachine<C, R> {
     const { writer, timeout } = this.#writers;
     if (writer !== this.#node.id) {
       this.#node.send(writer, this.#append({ batch }));
-      const [position, reports] = [this.position, this.#reports];
+      const { position } = this;
+      const showsCutLink = this.#log.network.watchWriter(timeout);
       await this.#node.sleep(timeout);
-      // A slow writer may have written the batch by now. But if the log grew fast
-      // or without any report, a link is cut, and looking would take too long.
-      const slowGrowth = reports < this.#reports ? timeout / PIPELINE_DELAY : 1;
-      const isCutOff = this.position - position > slowGrowth;
+      // A slow writer may have written the batch by now. But behind a cut link,
+      // looking would take too long.
+      const isCutOff = showsCutLink(this.position - position);
       if (!isCutOff && !this.#isApplied(batch)) await this.#look(timeout / 2);
       if (this.#isApplied(batch)) return this.#writers.succeeded();
       this.#writers.timedOut(writer);

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Node } from "../node/node.ts";
+import { type NetworkGuess } from "./network_guess.ts";
 
 /** The shortest timeout for the owner, in ms. */
 const MIN_OWNER_TIMEOUT = 1000;
@@ -26,7 +27,10 @@ export class WriterChoice {
   #timeouts = 0;
   readonly #avoided = new Set<string>();
 
-  constructor(private readonly node: Node) {}
+  constructor(
+    private readonly node: Node,
+    private readonly network: NetworkGuess,
+  ) {}
 
   /** The writer of the next batch, which may be this node. */
   get writer(): string {
@@ -35,7 +39,7 @@ export class WriterChoice {
 
   /** How long to wait for it, in ms. A rival of the owner may need its help. */
   get timeout(): number {
-    const { usualDelay } = this.node.linKv;
+    const { usualDelay } = this.network;
     if (this.#index > 0) return 3 * usualDelay;
     return Math.max(2 * usualDelay, MIN_OWNER_TIMEOUT);
   }

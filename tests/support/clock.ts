@@ -8,7 +8,7 @@ import { type Timer } from "@glomers/maelstrom";
 /** The number of promise continuations after which the nodes count as idle. */
 const CONTINUATIONS = 50;
 /** The number of timers after which a test is presumed to be endless. */
-const MAX_TIMERS = 1_000_000;
+const MAX_TIMERS = 3_000_000;
 
 interface Entry {
   readonly time: number;

@@ -96,6 +96,8 @@ export class Cluster {
   isLost?: (src: string, dest: string, body: Body) => boolean;
   /** The latency of each directed link in ms, in place of the option's. */
   latencyOf?: (src: string, dest: string) => number;
+  /** The requests per second that the services answer. The others queue up. */
+  throughput = Infinity;
 
   readonly #clock = new Clock();
   readonly #processes = new Map<string, Process>();
@@ -108,6 +110,8 @@ export class Cluster {
   readonly #onReply = new Map<string, (reply: Body) => void>();
   readonly #inits = new Map<string, Answer>();
   #groups: readonly (readonly string[])[] = [];
+  /** The time at which the services will have answered their queue. */
+  #busyUntil = 0;
 
   constructor(
     private readonly program: Program,
@@ -331,7 +335,13 @@ export class Cluster {
     if (process) return process.writeLine(line);
     const service = this.#services.get(dest) ??
       assert.fail(`Nobody expects ${line}.`);
-    const reply = service.apply(body, src);
-    this.send(dest, src, { ...reply, in_reply_to: body.msg_id });
+    const serve = (): void => {
+      const reply = service.apply(body, src);
+      this.send(dest, src, { ...reply, in_reply_to: body.msg_id });
+    };
+    if (this.throughput === Infinity) return serve();
+    const start = Math.max(this.#busyUntil, this.now());
+    this.#busyUntil = start + 1000 / this.throughput;
+    this.#clock.setDelivery(serve, this.#busyUntil - this.now());
   }
 }

@@ -166,10 +166,9 @@ export const kafkaBugs: readonly Bug[] = [
     name: "kafka-old-message-ends-log",
     bug:
       "a restarted node mistakes an old slot that a peer reports for the end of the log",
-    file: "lib/blocks/replicated_log.ts",
-    from: "this.#reading = this.#readToEnd();",
-    to: "this.#reading = this.#early.size > 0 ? this.#fillGaps() : " +
-      "this.#readToEnd();",
+    file: "lib/blocks/log_reader.ts",
+    from: "Math.max(this.#nextEnd, this.log.lastWaiting());",
+    to: "this.log.lastWaiting() || this.#nextEnd;",
     target: "kafka",
   },
   {

@@ -276,7 +276,7 @@ Deno.test("replicated log: learning a later slot during recovery does not repeat
     { src, body },
   ) => src === "n1" && body.type === "read")
     .map((packet) => `${packet.body.key}`);
-  for (const [i] of entries.entries()) {
+  for (let i = 0; i < 19; i++) {
     assert.equal(reads.filter((key) => key === `log/${i}`).length, 1, `${i}`);
   }
 });
@@ -397,7 +397,10 @@ for (const missed of [0, 1, 2, 3, 100, 1000]) {
   });
 }
 
-type Hooks = Pick<ReplicatedLogOptions<string[]>, "onRead" | "onIdle">;
+type Hooks = Pick<
+  ReplicatedLogOptions<string[]>,
+  "onRead" | "onIdle" | "onSegment"
+>;
 
 /** A single node's copy of a log. The test acts as the other writers. */
 class Learner {
@@ -584,6 +587,24 @@ Deno.test("replicated log: a node that is cut off reads ahead, except for a whil
   assert.ok(await readsAhead(100) > 0, "the slow read was long ago");
 });
 
+Deno.test("replicated log: a node forgets after 30 seconds that it was cut off", async () => {
+  /** Returns the reads for one slot, some time after a node has missed three. */
+  async function readsAfter(ms: number): Promise<number> {
+    const learner = await Learner.start(NEVER_POLLS, 100);
+    const { cluster, log } = learner;
+    learner.fill([0, 1, 2]);
+    log.catchUp();
+    await cluster.pass(ms);
+    learner.fill([3]);
+    cluster.sent.length = 0;
+    log.catchUp();
+    await cluster.pass(1000);
+    return new Set(learner.keys("read")).size;
+  }
+  assert.equal(await readsAfter(29_000), 13);
+  assert.equal(await readsAfter(31_000), 2);
+});
+
 Deno.test("replicated log: recovery reads the slots of an invalid segment, and skips invalid slots", async () => {
   const learner = new Learner();
   learner.store("log/segment/0", "invalid");
@@ -605,6 +626,26 @@ Deno.test("replicated log: a slot that is reported during recovery is kept unles
   learner.report(131);
   await learner.cluster.pass(60);
   assert.deepEqual(learner.keys("read"), []);
+});
+
+Deno.test("replicated log: after startup, a node applies only the segments that onSegment accepts", async () => {
+  async function slotsRead(onSegment?: Hooks["onSegment"]): Promise<number> {
+    let count = 0;
+    const onRead = () => void count++;
+    const learner = await Learner.start({ ...NEVER_POLLS, onRead, onSegment });
+    const all = words(4 * 128 + 1);
+    learner.fill(all.keys());
+    for (let i = 0; i < 4; i++) {
+      learner.store(`log/segment/${i}`, all.slice(128 * i, 128 * (i + 1)));
+    }
+    learner.report(0, 4 * 128);
+    await learner.cluster.pass(1000);
+    assert.deepEqual(learner.applied, all);
+    return count;
+  }
+  assert.equal(await slotsRead(() => true), 127);
+  assert.equal(await slotsRead(([first]) => first !== "256"), 127 + 128);
+  assert.equal(await slotsRead(), 4 * 128 - 1);
 });
 
 Deno.test("replicated log: a node keeps the entries of two segments at most, until it has stored them", async () => {

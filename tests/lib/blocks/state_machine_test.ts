@@ -315,6 +315,77 @@ Deno.test("state machine: a call for help skips taken slots and the first slot o
   ]);
 });
 
+/**
+ * Lets a writer lose slots 0 and 1 in turn, and never get beyond slot 2.
+ * Returns the keys into which it has tried to write a call for help.
+ */
+async function callsOfLoser(
+  { losesCalls }: { losesCalls: boolean },
+): Promise<unknown[]> {
+  const cluster = await startCluster(1);
+  const isCall = (body: Body) =>
+    body.type === "cas" && JSON.stringify(body).includes('"help"');
+  let held = { type: "cas", key: "words/1" };
+  cluster.isLost = (_src, _dest, body) =>
+    isCall(body)
+      ? losesCalls
+      : body.type === held.type && body.key === held.key;
+  store(cluster, 0, ["n9/0", UNUSED, []]);
+  cluster.submit("n0", say({ word: "a" }).body);
+  await cluster.pass(40);
+  for (const slot of [1, 2]) store(cluster, slot, ["n9/0", UNUSED + slot, []]);
+  held = { type: "read", key: "words/3" };
+  await cluster.pass(500);
+  return [
+    ...new Set(
+      cluster.sent.filter(({ body }) => isCall(body)).map(({ body }) =>
+        body.key
+      ),
+    ),
+  ];
+}
+
+Deno.test("state machine: a writer calls for help again until the log has reached a call", async () => {
+  assert.deepEqual(await callsOfLoser({ losesCalls: false }), [
+    "words/3",
+    "words/4",
+  ]);
+});
+
+Deno.test("state machine: a writer has only one call for help in flight", async () => {
+  assert.deepEqual(await callsOfLoser({ losesCalls: true }), ["words/3"]);
+});
+
+Deno.test("state machine: a writer does not call for help while a call in the log is recent", async () => {
+  const cluster = await startCluster(1);
+  store(cluster, 0, ["help", 0, []]);
+  store(cluster, 1, ["n9/0", UNUSED, []]);
+  cluster.isLost = (_src, _dest, { key }) => key === "words/2";
+  cluster.submit("n0", say({ word: "a" }).body);
+  await cluster.pass(100);
+  assert.ok(cluster.sent.some(({ body }) => body.key === "words/waiting/n0"));
+  assert.ok(!proposalsIn(cluster).some(([[lane]]) => lane === "help"));
+});
+
+Deno.test("state machine: a writer helps after it has skipped slots that may hold a call", async () => {
+  const cluster = await startCluster(2);
+  cluster.kill("n1");
+  const write = (key: string, value: Batch[]) =>
+    cluster.submit("lin-kv", { type: "write", key: `words/${key}`, value });
+  for (const i of [0, 1, 2]) write(`segment/${i}`, [["n9/0", UNUSED + i, []]]);
+  write("waiting/n1", [["n1/0", UNUSED + 10, ["waiting"]]]);
+  const batch: Batch = ["n9/0", UNUSED + 3, []];
+  store(cluster, 384, batch);
+  cluster.send("n1", "n0", { type: "written", slots: [[384, [batch]]] });
+  await cluster.pass(200);
+  await cluster.call("n0", say({ word: "own" }));
+  await cluster.pass(100);
+  assert.deepEqual((await cluster.call("n0", hear())).words, [
+    "own",
+    "waiting",
+  ]);
+});
+
 Deno.test("state machine: a batch that the winner of its slot has written is not retried", async () => {
   const cluster = await clusterWithRival();
   const batch: Batch = ["n1/0", UNUSED + 2, ["a"]];
@@ -346,6 +417,22 @@ Deno.test("state machine: a node looks for its batch in lin-kv before it gives u
   await cluster.pass(20);
   await cluster.call("n1", say({ word: "b" }));
   assert.deepEqual(routesOf(cluster, "cas"), ["n0 > lin-kv", "n0 > lin-kv"]);
+});
+
+Deno.test("state machine: a node stops looking for its batch if the log outgrows its reads", async () => {
+  const cluster = await startCluster(2);
+  cluster.kill("n0");
+  cluster.submit("n1", say({ word: "a" }).body);
+  await cluster.pass(990); // The timeout is about to expire.
+  // The node needs ten round trips, or two seconds, to read these slots.
+  for (let slot = 0; slot < 600; slot++) {
+    store(cluster, slot, ["n9/0", UNUSED + slot, []]);
+  }
+  cluster.latencyOf = () => 100;
+  await cluster.pass(400);
+  assert.deepEqual(routesOf(cluster, "cas"), []);
+  await cluster.pass(200);
+  assert.deepEqual(new Set(routesOf(cluster, "cas")), new Set(["n1 > lin-kv"]));
 });
 
 Deno.test("state machine: a segment stores the commands in order, and each lane's last batch number", async () => {
@@ -418,6 +505,22 @@ Deno.test("idle reports: a node polls when a partner's report is overdue by seve
   cluster.partition(["n0"], ["n2"]);
   assert.deepEqual(await pollersDuring(cluster, 5500), []);
   assert.deepEqual(await pollersDuring(cluster, 3000), ["n0", "n2"]);
+});
+
+Deno.test("idle reports: a report expires even if the node has been too busy to poll", async () => {
+  const cluster = await idleCluster();
+  for (let i = 0; i < 20; i++) await cluster.call("n0", say({ word: "a" }));
+  cluster.partition(["n0"], ["n1", "n2"]);
+  assert.deepEqual(await pollersDuring(cluster, 1000), cluster.ids);
+});
+
+Deno.test("idle reports: a node keeps its guess while they are slow, and polls again once they are fast", async () => {
+  const cluster = await idleCluster();
+  assert.deepEqual(await pollersDuring(cluster, 60_000), []);
+  cluster.latencyOf = () => 1;
+  await cluster.pass(30_000);
+  assert.deepEqual(await pollersDuring(cluster, 1000), cluster.ids);
+  assert.deepEqual(routesOf(cluster, "log_idle"), []);
 });
 
 Deno.test("idle reports: a slot whose announcements are lost reaches every node", async () => {

@@ -21,7 +21,7 @@ const faults = "--time-limit 5 --rate 20 --seed same --p-loss 0.1 " +
 const steps: readonly FaultStep[] = [
   { at: 1000, do: "kill", node: "n1" },
   { at: 1500, do: "skew", node: "n1", by: 300 },
-  { at: 0, do: "drop", message: 50 },
+  { at: 0, do: "drop", message: 51 },
 ];
 
 const runs: readonly (readonly [Program, string])[] = [
