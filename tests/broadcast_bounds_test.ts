@@ -279,3 +279,36 @@ Deno.test("broadcast: gossip costs a node one message per tick, and ends after t
   await cluster.recover();
   assert.equal(await countGossip(RECOVERY), 0);
 });
+
+Deno.test("broadcast: a backlog crosses a one-way link at once, but is not repeated over a cut one", async () => {
+  const backlog = 5000;
+  const cluster = new Cluster(broadcast, { nodes: 3, latency: 10 });
+  await cluster.pass(2000);
+  const valuesSent = (from: string, to: string): number[] =>
+    cluster.sent
+      .filter(({ src, dest, body }) =>
+        src === from && dest === to && body.type === "repair"
+      )
+      .map(({ body }) =>
+        (body.runs as Run<unknown>[]).flatMap(([, , values]) => values).length
+      );
+  // n2 hears what n1 has, but its alarms reach only n0, which cannot answer.
+  const open = ["n1 n0", "n1 n2", "n2 n0"];
+  cluster.isLost = (src, dest, { type }) =>
+    !open.includes(`${src} ${dest}`) || type === "transfer" && src === "n2" ||
+    type === "batch" && dest === "n2";
+  await cluster.pass(5000);
+  for (let message = 0; message < backlog; message++) {
+    cluster.submit("n1", { type: "broadcast", message });
+  }
+  await cluster.pass(15_000);
+  const [first, ...repeats] = valuesSent("n0", "n2");
+  assert.equal(first, backlog);
+  assert.deepEqual(new Set(repeats), new Set([1000]));
+
+  // Once a repeated answer arrives, the rest follows.
+  open.push("n0 n2");
+  cluster.sent.length = 0;
+  await cluster.pass(5000);
+  assert.deepEqual(valuesSent("n0", "n2").slice(0, 2), [1000, backlog - 1000]);
+});

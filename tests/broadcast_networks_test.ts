@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Body } from "@glomers/maelstrom";
 import broadcast from "../broadcast.ts";
-import { type Cluster } from "./support/cluster.ts";
+import { Cluster } from "./support/cluster.ts";
 import {
   assertBounds,
   burst,
@@ -11,7 +11,7 @@ import {
   startLoad,
   timeUntil,
 } from "./support/networks.ts";
-import { listed } from "./support/sizes.ts";
+import { listed, sized } from "./support/sizes.ts";
 
 /** Flags that select each way in which values travel. */
 const MODES = [[], ["--max-wait=0"], ["--max-wait=1000"], ["--fan-out=1"]];
@@ -131,6 +131,33 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
   }
 });
 
+Deno.test("broadcast: a backlog of any size crosses a link in the same time, however old the partition is", async () => {
+  const limits = { "time per link": TIME_PER_HOP };
+  const options = { seeds: { quick: 3, full: 8 }, limits };
+  await assertBounds(broadcast, options, async (cluster, network) => {
+    const { ids, random } = cluster;
+    await cluster.pass(2000);
+    keepOnePath(cluster, network);
+    await cluster.pass(
+      random.pick([0, 5000, sized({ quick: 5000, full: 600_000 })]),
+    );
+    const sender = random.pick(ids);
+    const backlog = sized({
+      quick: 2000,
+      full: random.pick([20_000, 100_000]),
+    });
+    cluster.fault = { loss: random.pick([0, 0.2]) };
+    for (let value = 1; value <= backlog; value++) {
+      cluster.submit(sender, broadcastOf(value));
+      if (value % 1000 === 0) await cluster.pass(random.pick([0, 100]));
+    }
+    cluster.fault = {};
+    const clients = new Clients(cluster);
+    const time = await timeUntil(cluster, 1000, () => clients.agree(network));
+    return { "time per link": time / (ids.length - 1) };
+  });
+});
+
 // Guarantee: Kills
 Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
   for (const args of listed({ quick: [[]], all: MODES })) {
@@ -178,7 +205,8 @@ const broadcastOf = (message: unknown): Body => ({
 /** Lists the nodes other than n0 that have acted as root. */
 function replacementRoots({ sent }: Cluster): Set<string> {
   const batches = sent.filter(({ body }) => body.type === "batch" && body.have);
-  return new Set(batches.map(({ src }) => src)).difference(new Set(["n0"]));
+  const roots = new Set(batches.map(({ body }) => `n${body.tree}`));
+  return roots.difference(new Set(["n0"]));
 }
 
 Deno.test("broadcast: without faults, no follower takes over as root", async () => {
@@ -193,6 +221,27 @@ Deno.test("broadcast: without faults, no follower takes over as root", async () 
       return { takeovers: replacementRoots(cluster).size };
     });
   }
+});
+
+Deno.test("broadcast: without faults, no follower in a deep tree takes over as root", async () => {
+  for (const fanOut of [1, 2, 4]) {
+    const seeds = { quick: 2, full: 20 };
+    const args = [`--fan-out=${fanOut}`];
+    const options = { nodes: 25, seeds, args, limits: { takeovers: 0 } };
+    await assertBounds(broadcast, options, async (cluster) => {
+      if (cluster.random.pick([true, false])) cluster.latencyOf = () => 100;
+      await cluster.pass(5000);
+      return { takeovers: replacementRoots(cluster).size };
+    });
+  }
+});
+
+Deno.test("broadcast: a deep tree replaces a root that is dead from the start", async () => {
+  const args = ["--fan-out=2"];
+  const cluster = new Cluster(broadcast, { nodes: 25, latency: 100, args });
+  cluster.kill("n0");
+  await cluster.pass(900);
+  assert.ok(replacementRoots(cluster).has("n1"));
 });
 
 Deno.test("broadcast: a follower takes over within 1.35 s of the last batch of a dead root", async () => {

@@ -279,3 +279,18 @@ Deno.test("txn protocol: a peer's malformed message is refused", async () => {
   assert.equal(n0.delta({ msg_id: 1, serial: "1" })?.code, 12);
   assert.equal(n0.report("poll", { msg_id: 1, gap: null })?.code, 12);
 });
+
+Deno.test("txn protocol: a change that a peer need not receive is examined only once", async () => {
+  const n0 = await started();
+  n0.delta({ upTo: 1, writes: [["1", "theirs", [1, "a"]]] });
+  const [change] = n0.state.changes() as { time: unknown }[];
+  const { time } = change;
+  let examinations = 0;
+  Object.defineProperty(change, "time", { get: () => (examinations++, time) });
+  assert.deepEqual(await n0.during(1000, "delta"), []);
+  assert.equal(examinations, 1);
+
+  n0.write(2, "mine");
+  const deltas = await n0.during(50, "delta");
+  assert.deepEqual(deltas.map(({ body }) => valuesIn(body)), [["mine"]]);
+});

@@ -24,8 +24,8 @@ const ALARM_TICKS = 4;
 const QUIET_TICKS = 24;
 /** The number of ticks between two messages of slow gossip. */
 const SLOW_TICKS = 12;
-/** The maximum number of values in the answer to an alarm. */
-const MAX_ANSWER = 1000;
+/** The maximum number of values with which a node repeats an answer. */
+const MAX_REPEATED = 1000;
 
 /**
  * A node's report that repair has stalled, with the values that it is waiting
@@ -253,12 +253,31 @@ export class GossipRepair<T> {
     if (!alarms.test(body.alarms)) return; // The offer is not gossip.
     this.#heard.set(src, have);
     for (const alarm of body.alarms) {
-      const { id, incarnation, serial, lacks } = alarm;
-      const last = this.#alarms.get(incarnation)?.alarm.serial ?? -1;
-      if (serial <= last || !this.#node.peers.includes(id)) continue;
+      const { id, incarnation, serial } = alarm;
+      const last = this.#alarms.get(incarnation)?.alarm;
+      if (last && serial <= last.serial) continue;
+      if (!this.#node.peers.includes(id)) continue;
       this.#remember(alarm);
-      const runs = this.#known.missing({}, { among: lacks, limit: MAX_ANSWER });
-      if (runs.length > 0) this.#sendValues(id, runs);
+      this.#answer(alarm, last);
     }
+  }
+
+  /**
+   * Sends the values that an alarm lists, however many they are. If the node
+   * still waits for the same first value of an origin as in its last alarm, the
+   * link to it may be cut forever. Only a few of those values are sent again,
+   * and the rest follows if they arrive.
+   */
+  #answer({ id, lacks }: Alarm, last: Alarm | undefined): void {
+    const entries = Object.entries(lacks);
+    const { fresh, repeated } = Object.groupBy(
+      entries,
+      ([origin, [first]]) =>
+        first === last?.lacks[origin]?.[0] ? "repeated" : "fresh",
+    );
+    const valuesOf = (part: typeof entries = [], limit = Infinity): Run<T>[] =>
+      this.#known.missing({}, { among: Object.fromEntries(part), limit });
+    const runs = [...valuesOf(fresh), ...valuesOf(repeated, MAX_REPEATED)];
+    if (runs.length > 0) this.#sendValues(id, runs);
   }
 }

@@ -151,6 +151,15 @@ export class HeapTrees {
     return next === this.#self ? (next + 1) % length : next;
   }
 
+  /** @internal Returns the number of hops from a tree's root to this node. */
+  depth(tree: number): number {
+    let hops = 0;
+    for (let place = this.#placeIn(tree); place > 0; hops++) {
+      place = Math.floor((place - 1) / this.#fanOut);
+    }
+    return hops;
+  }
+
   #placeIn(tree: number): number {
     const { length } = this.#node.ids;
     return (this.#self - tree + length) % length;
