@@ -34,7 +34,7 @@ const LONG_FAULT = 600_000;
 /** The most updates that clients request during a long fault. */
 const MAX_BACKLOG = sized({ quick: 500, full: 20_000 });
 /** The requests per second that the services answer after a long fault. */
-const THROUGHPUTS = [2000, 10_000, Infinity];
+const SERVICE_RATES = [2000, 10_000, Infinity];
 
 /** Returns the time until a node acknowledges an update. */
 async function timeToServe(
@@ -148,7 +148,7 @@ for (const [name, args, service, convergence] of CLAIMS) {
       return measureRecovery(solution, cluster, network, {
         duration,
         gaps: [gap, gap, 10 * gap],
-        throughput: random.pick(THROUGHPUTS),
+        throughput: random.pick(SERVICE_RATES),
       });
     });
   });
