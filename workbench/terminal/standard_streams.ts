@@ -49,6 +49,13 @@ export function setOutputGuard(guard: OutputGuard | undefined): void {
   outputGuard = guard;
 }
 
+let eraseStatus: (() => void) | undefined;
+
+/** Sets the function that erases a status line before the next printed line. */
+export function setStatusEraser(erase: () => void): void {
+  eraseStatus = erase;
+}
+
 /**
  * Routes everything that this process prints through {@linkcode writeTrusted}.
  * It also makes `console` escape control characters, because a user's workload
@@ -56,6 +63,7 @@ export function setOutputGuard(guard: OutputGuard | undefined): void {
  */
 export function guardOutput(): void {
   setPrinter((stream, text) => {
+    eraseStatus?.();
     const write = () => writeTrusted(stream, `${text}\n`);
     if (outputGuard === undefined) write();
     else outputGuard(write);

@@ -9,7 +9,11 @@
  * @module
  */
 import { escapeControls } from "./print.ts";
-import { terminalColumns, writeTrusted } from "./standard_streams.ts";
+import {
+  setStatusEraser,
+  terminalColumns,
+  writeTrusted,
+} from "./standard_streams.ts";
 
 /** The terminal on which the line is drawn. */
 export interface Terminal {
@@ -58,6 +62,7 @@ export class StatusLine {
       `\r\x1b[K${escapeControls(text).slice(0, columns - 1)}`,
     );
     this.#isShown = true;
+    if (this.terminal === stderr) setStatusEraser(() => this.erase());
   }
 
   /** Erases the line and leaves the cursor in the first column. */

@@ -10,7 +10,7 @@ import { UsageError } from "@glomers/flags";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
 import { calledAs } from "@glomers/flags/command";
-import type { Level } from "@glomers/search/exercises";
+import type { FlyIoFigures, Level } from "@glomers/search/exercises";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { formatLanguages, type Language, languages } from "./languages.ts";
 import { hasSource, locateNode, type NodeTarget } from "./node_target.ts";
@@ -28,6 +28,8 @@ export interface StageRecord {
   readonly realTime?: boolean;
   /** The number of hints that have been shown. */
   readonly hints?: number;
+  /** The figures of the last simulated check under fly.io's command. */
+  readonly figures?: Partial<FlyIoFigures>;
 }
 
 /** The content of {@linkcode PROJECT_FILE}. */
@@ -193,8 +195,10 @@ function isProjectFile(value: unknown): value is ProjectFile {
 
 function isStageProgress(value: unknown): value is StageRecord {
   if (!isObject(value)) return false;
-  const { passed, passedFlyIo, failing, realTime, hints = 0 } = value;
+  const { passed, passedFlyIo, failing, realTime, hints = 0, figures = {} } =
+    value;
   return Number.isInteger(hints) && Number(hints) >= 0 &&
+    isObject(figures) && Object.values(figures).every(Number.isFinite) &&
     [passed, passedFlyIo, failing, realTime].every((flag = false) =>
       typeof flag === "boolean"
     );

@@ -28,6 +28,8 @@ export interface RunEnvironment {
     history: History,
     check: (history: History) => CheckResult,
   ) => void;
+  /** Called before the first request, with the time at which the run should end. */
+  readonly onPlan?: (endTime: number) => void;
   /** The observer for the run's figures, if they are needed. */
   readonly meter?: Meter;
   /** A source of faults that reacts to the events of the run. */

@@ -24,6 +24,8 @@ import { type RunEnvironment } from "./environment.ts";
 
 /** Seconds between the end of the faults and the final operations. */
 const RECOVERY = 10;
+/** The seconds that the final operations usually take at most. */
+const FINAL_PHASE = 2;
 
 /** The number of operations whose starts are kept, which bounds their memory. */
 const MAX_STARTS = 10_000;
@@ -71,6 +73,8 @@ export async function load(
   if (idle > 0) await sleep(scheduler, idle);
 
   const durationMs = planMainPhase(run);
+  const finalMs = spec.finalGenerator ? 1000 * (RECOVERY + FINAL_PHASE) : 0;
+  world.onPlan?.(scheduler.now() + durationMs + finalMs);
   if (driver !== undefined) {
     progress.mainOperations = await driver.run({
       interpreter,

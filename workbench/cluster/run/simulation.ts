@@ -106,8 +106,12 @@ export interface SimulationSettings
   readonly onStaleRead?: (request: number, age: number) => void;
   /** Called when a write does not fit on a disk, with the virtual time in ms. */
   readonly onDiskFull?: (id: string, time: number) => void;
-  /** Called after each simulated event, with the virtual time in ms. */
-  readonly onEvent?: (time: number) => void;
+  /**
+   * Called after each simulated event, with the virtual time in ms and its share
+   * of all the run's phases. That share is below 1 even if a phase takes longer
+   * than planned.
+   */
+  readonly onEvent?: (time: number, share: number) => void;
   /** A replacement for {@linkcode VirtualScheduler.betweenEvents}. */
   readonly betweenEvents?: (next: () => void) => void;
   /** Whether a flood of events throws `EventFlood`. @default false */
@@ -127,6 +131,9 @@ export interface SimulationSettings
   /** The folder in which the results will be stored. */
   readonly storePath?: string;
 }
+
+/** The highest share that a run reports before it has ended. */
+const MAX_SHARE = 0.99;
 
 /**
  * Runs a cluster in which every node executes the same program, in this thread
@@ -237,12 +244,14 @@ async function runCluster(
     scheduler,
     new Random(options.seed),
   );
+  let plannedEnd = Infinity;
   scheduler.afterEach = () => {
     workbenchScope.enter();
     launcher.afterEvent?.();
     invariants.check();
     for (const recorder of recorders) recorder.check();
-    onEvent?.(scheduler.now());
+    const now = scheduler.now();
+    onEvent?.(now, now < MAX_SHARE * plannedEnd ? now / plannedEnd : MAX_SHARE);
   };
   const outcome = await workbenchScope.run(() =>
     scheduler.run(executeRun(workload, options, {
@@ -254,6 +263,7 @@ async function runCluster(
       driver,
       onStaleRead: settings.onStaleRead,
       watch: settings.watch,
+      onPlan: (endTime) => plannedEnd = endTime,
       journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
         .filter((sink) => sink !== undefined),
     }, abandonment?.signal))

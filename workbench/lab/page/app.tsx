@@ -61,8 +61,12 @@ function App({ catalog }: { readonly catalog: Catalog }) {
     <div class="lab">
       <Frame now={screenOf(place)} showKeys={() => showKeys(true)}>
         <span class="progress" role="status">
-          {progress !== undefined && progress > 0 &&
-            `Running … ${progress.toFixed(1)} s`}
+          {progress !== undefined && progress > 0 && (
+            <>
+              Running …{" "}
+              <progress aria-label="Simulated time" value={progress} />
+            </>
+          )}
         </span>
       </Frame>
       {error !== "" && <p class="error-message" role="alert">{error}</p>}

@@ -70,7 +70,7 @@ export interface Lab {
   /** The error from reading the URL or a file, or an empty string. */
   readonly error: string;
   readonly shown: Shown | undefined;
-  /** The virtual time that the run in progress has reached, in seconds. */
+  /** The share of its virtual time that the run in progress has reached. */
   readonly progress: number | undefined;
   readonly player: Player;
   readonly failureSearch: FailureSearch;
@@ -153,7 +153,7 @@ export function useLab(catalog: Catalog): Lab {
         source: sourceOf(plan),
         wantsDocument: true,
         wantsVariables: true,
-      }, { progressed: (time) => setProgress(time / 1000) });
+      }, { progressed: setProgress });
       const { document } = outcome;
       // If only the manual faults changed, playback continues from the same
       // time.

@@ -21,8 +21,8 @@ export class JobCancelled extends Error {
 export interface WorkerOptions {
   /** The inactivity timeout, in ms. @default 4000 */
   readonly timeout?: number;
-  /** Called with the virtual time that the run has reached, in ms. */
-  readonly progressed?: (time: number) => void;
+  /** Called with the share of the run's virtual time that has passed. */
+  readonly progressed?: (share: number) => void;
 }
 
 /**
@@ -156,7 +156,9 @@ export class Runner {
     }
     current.time = answer.time;
     if (answer.kind === "next") current.last = answer;
-    else current.options.progressed?.(answer.time);
+    else {current.options.progressed?.(
+        answer.kind === "progress" ? answer.share : 1,
+      );}
     if (answer.kind === "checking") clearTimeout(this.#timer);
     else this.#resetTimer();
   }

@@ -141,8 +141,13 @@ export const MAX_LOG = 1000;
 /** A message from a worker to the page. */
 export type WorkerReply =
   | { readonly kind: "ready" }
-  /** The run has reached the virtual time `time`, in ms. */
-  | { readonly id: number; readonly kind: "progress"; readonly time: number }
+  /** The run has reached the virtual time `time`, in ms, which is `share` of it. */
+  | {
+    readonly id: number;
+    readonly kind: "progress";
+    readonly time: number;
+    readonly share: number;
+  }
   /**
    * The run has ended and its history is being checked, so the page's timeout
    * for detecting a hung program no longer applies.

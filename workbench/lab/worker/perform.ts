@@ -40,8 +40,8 @@ const clock = performance.now.bind(performance);
 
 /** Callbacks that receive the progress of a run. */
 export interface Listener {
-  /** Called periodically with the virtual time, in ms. */
-  progressed(time: number): void;
+  /** Called periodically with the virtual time in ms, and its share of the run. */
+  progressed(time: number, share: number): void;
   /** Called when the run has ended and checking begins. */
   checking(time: number): void;
   /**
@@ -98,10 +98,11 @@ async function performOnce(
   const encoder = new TextEncoder();
   let lastReport = clock();
   let time = 0;
+  let share = 0;
   const reportProgress = (now: number) => {
     if (clock() - lastReport < PROGRESS) return;
     lastReport = clock();
-    listener.progressed(now);
+    listener.progressed(now, share);
   };
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
@@ -134,6 +135,7 @@ async function performOnce(
     loops,
     wantsFigures: document !== undefined,
     onMessage,
+    onEvent: (_time, reached) => share = reached,
     onLogRecord: document?.onLogRecord,
     onEnd: () => listener.checking(time),
     onNodeRun: (node, now) => log.enter(node, now),

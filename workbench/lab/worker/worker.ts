@@ -18,7 +18,7 @@ addEventListener("message", async ({ data }: MessageEvent<PageRequest>) => {
   const { id, job } = data;
   try {
     const outcome = await perform(job, {
-      progressed: (time) => post({ id, kind: "progress", time }),
+      progressed: (time, share) => post({ id, kind: "progress", time, share }),
       checking: (time) => post({ id, kind: "checking", time }),
       delivering: (time, node, what) =>
         post({ id, kind: "next", time, node, what }),

@@ -45,10 +45,12 @@ export {
   stageJob,
 } from "../exercises/stage_jobs.ts";
 export {
+  describeFigures,
   exceededLimits,
   FIGURE_NAMES,
   FIGURE_TITLES,
   type FigureRange,
+  type FlyIoFigures,
   formatFigure,
   medianFigures,
   stageFigures,
@@ -59,3 +61,4 @@ export {
 } from "../exercises/stage_result.ts";
 export { withWorstCase } from "../fuzz/worst_case.ts";
 export { uncheckedRulesOf } from "../verdict.ts";
+export { type Activity, StageActivity } from "../exercises/stage_activity.ts";

@@ -8,6 +8,7 @@ import { type EarlyMiss } from "../watchers/limit_watcher.ts";
 import { MIN_MESSAGE_LIMIT } from "../watchers/message_limit.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type SeedJob } from "../verdict.ts";
+import { hasFlyIoBenchmark } from "./fly_io.ts";
 import {
   exceededLimits,
   furtherRuns,
@@ -15,6 +16,7 @@ import {
   NEAR,
   rangeOf,
   stageFigures,
+  withStoreUse,
 } from "./stage_figures.ts";
 import { benchmarkFlags, runWith } from "./stage_jobs.ts";
 import { type StageResult } from "./stage_result.ts";
@@ -42,7 +44,7 @@ export interface BenchmarkOptions {
 /** The part of a stage's result that the benchmark decides. */
 export type Performance = Pick<
   StageResult,
-  "figures" | "range" | "exceeded" | "overLimit" | "miss"
+  "figures" | "flyIoFigures" | "range" | "exceeded" | "overLimit" | "miss"
 >;
 
 interface MeasuredRun extends FailingRun {
@@ -123,6 +125,8 @@ export class Benchmark {
     const exceeded = exceededLimits(figures, this.#limits);
     return {
       figures,
+      ...hasFlyIoBenchmark(this.stage) &&
+        { flyIoFigures: withStoreUse(figures, this.#measured[0].verdict) },
       exceeded,
       ...runs.length > 1 && { range: rangeOf(runs) },
       ...exceeded.length > 0 && { overLimit: this.#exampleOf(exceeded) },

@@ -130,9 +130,15 @@ export function passesFlyIo(
     verdict.valid === "unknown" && verdict.isHistoryValid === true;
 }
 
-/** Says that Maelstrom need not repeat a failure of fly.io's test. */
-export function describeChance({ faultScript }: SimulatedRun): string {
-  return faultScript
-    ? "Our test has a long partition, which only some runs on Maelstrom have."
-    : "Maelstrom's runs are random, so a rare bug can pass some of them.";
+/**
+ * Returns a run of fly.io's own command in place of one with our long partition,
+ * or undefined for any other run.
+ */
+export function withRandomPartitions(
+  stage: Stage,
+  run: SimulatedRun,
+): SimulatedRun | undefined {
+  if (run.faultScript === undefined) return undefined;
+  const { nemesis } = runWith(flyIoFlags(stage)!, "-", "-");
+  return { ...run, nemesis, faultScript: undefined };
 }

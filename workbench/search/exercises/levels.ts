@@ -122,7 +122,7 @@ export function strictFailure(
  */
 export function flyIoFailure(
   run: RunReport & Pick<Verdict, "asMaelstrom">,
-  remark: string,
+  remark?: string,
 ): Outcome {
   const problem = problemOf(run);
   // A run without Maelstrom's verdict has reached a limit of the simulator.
@@ -130,7 +130,7 @@ export function flyIoFailure(
     return undecided(`A run could not finish. ${problem}`);
   }
   return run.asMaelstrom.valid === false
-    ? failed(`${problem} ${remark}`)
+    ? failed(remark ? `${problem} ${remark}` : problem)
     : undecided(`A run has no verdict under Maelstrom's rules. ${problem}`);
 }
 

@@ -5,6 +5,7 @@
  */
 import { type Figures } from "@glomers/exercises";
 import { type BasicFigures } from "@glomers/cluster";
+import { type Verdict } from "../verdict.ts";
 import { medianOf } from "../sweep/statistics.ts";
 
 export const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;
@@ -18,7 +19,7 @@ export const FIGURE_TITLES: Readonly<Record<keyof Figures, string>> = {
 export function formatFigure(name: keyof Figures, value: number): string {
   return name === "msgsPerOp"
     ? `${Number(value.toFixed(2))}`
-    : `${Math.round(value)} ms`;
+    : `${Number(value.toFixed(value < 10 ? 1 : 0))} ms`;
 }
 
 /**
@@ -40,6 +41,50 @@ export function stageFigures(
 ): Figures {
   const { median = Infinity, max = Infinity } = stable ?? latency ?? {};
   return { msgsPerOp, median, max };
+}
+
+/** The figures of fly.io's test. Those of the stores exist if the node uses one. */
+export interface FlyIoFigures extends Figures {
+  readonly storeRequestsPerOp?: number;
+  /** The share of the compare-and-set requests that failed, if there were any. */
+  readonly failedCas?: number;
+}
+
+/** Adds a run's use of the stores to its figures. */
+export function withStoreUse(
+  figures: Figures,
+  { storeUse, operations }: Pick<Verdict, "storeUse" | "operations">,
+): FlyIoFigures {
+  const { requests = 0, cas = 0, failedCas = 0 } = storeUse ?? {};
+  return {
+    ...figures,
+    ...requests > 0 && { storeRequestsPerOp: requests / operations },
+    ...cas > 0 && { failedCas: failedCas / cas },
+  };
+}
+
+/** Returns the title and the value of each figure that a check of fly.io's test has. */
+export function describeFigures(
+  figures: Partial<FlyIoFigures>,
+): Map<string, string> {
+  const { storeRequestsPerOp, failedCas } = figures;
+  const rows = new Map<string, string>();
+  for (const name of FIGURE_NAMES) {
+    const value = figures[name];
+    if (value !== undefined) {
+      rows.set(FIGURE_TITLES[name], formatFigure(name, value));
+    }
+  }
+  if (storeRequestsPerOp !== undefined) {
+    rows.set(
+      "store requests per operation",
+      formatFigure("msgsPerOp", storeRequestsPerOp),
+    );
+  }
+  if (failedCas !== undefined) {
+    rows.set("failed cas requests", `${Number((100 * failedCas).toFixed(1))}%`);
+  }
+  return rows;
 }
 
 function combine(

@@ -10,7 +10,7 @@ import { type EarlyMiss } from "../watchers/limit_watcher.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
 import { type Outcomes } from "./levels.ts";
-import { type FigureRange } from "./stage_figures.ts";
+import { type FigureRange, type FlyIoFigures } from "./stage_figures.ts";
 
 /** The result of a check, or its progress so far. */
 export interface StageResult {
@@ -36,6 +36,8 @@ export interface StageResult {
   readonly notes?: readonly string[];
   /** The medians of the benchmark's runs, which follow only if every seed passed. */
   readonly figures?: Figures;
+  /** The figures under fly.io's command, if those runs were valid. */
+  readonly flyIoFigures?: FlyIoFigures;
   /** The range of the figures, if there were several runs. */
   readonly range?: FigureRange;
   /** The figures that did not stay below the stage's limits. */

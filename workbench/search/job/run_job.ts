@@ -4,6 +4,7 @@
  * @module
  */
 import type { OptionRange } from "@glomers/maelstrom";
+import { basicFigures } from "@glomers/cluster";
 import type { LoopFinder } from "@glomers/cluster/loader";
 import type {
   Simulation,
@@ -13,6 +14,7 @@ import { fingerprint, LiveDocument, trace } from "@glomers/store/document";
 import { FailureWatcher } from "../watchers/failure_watcher.ts";
 import { LimitWatcher } from "../watchers/limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
+import { StoreCounter } from "../watchers/store_counter.ts";
 import { StormDetector } from "../watchers/storm_detector.ts";
 import { type PortableJob, type Verdict, verdictOf } from "../verdict.ts";
 
@@ -49,6 +51,9 @@ export async function runJob(
   );
   const watcher = limits && new LimitWatcher(run, limits);
   const failures = job.stopsAtFailure ? new FailureWatcher(run) : undefined;
+  const stores = want === "figures" || want === "basic-figures"
+    ? new StoreCounter()
+    : undefined;
   const options = new Map<string, OptionRange>();
   const simulation = await simulate({
     ...host,
@@ -65,11 +70,12 @@ export async function runJob(
       document?.onMessage(event);
       loops?.onMessage(event);
       storm.onMessage(event);
+      stores?.onMessage(event);
       watcher?.onMessage(event);
       host.onMessage?.(event);
     },
-    onEvent(time) {
-      host.onEvent?.(time);
+    onEvent(time, share) {
+      host.onEvent?.(time, share);
       loops?.check();
       storm.check();
       watcher?.check();
@@ -97,6 +103,8 @@ export async function runJob(
     ...want === "events" && { fingerprint: fingerprint(simulation) },
     ...want === "trace" && { trace: trace(history, journal) },
     ...want === "figures" && { figures: simulation.figures },
+    ...want === "basic-figures" && { basicFigures: basicFigures(simulation) },
+    ...stores && { storeUse: stores.use },
     ...watcher && { firstExcessAt: watcher.firstExcessAt },
   };
   return { simulation, verdict };

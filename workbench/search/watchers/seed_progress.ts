@@ -26,6 +26,8 @@ export interface NodeWatcher {
 export interface SeedProgress {
   /** The virtual time, in ms. */
   readonly time: number;
+  /** The share of the run's virtual time that has passed. */
+  readonly share?: number;
   readonly messages: number;
   /** The number of messages from or to clients. */
   readonly ofClients: number;
@@ -59,7 +61,13 @@ const SHORT_HISTORY = 50;
 
 /** Tracks the progress of one run and reports it periodically. */
 export class SeedProgressReporter {
-  readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
+  readonly #reach = {
+    time: 0,
+    share: 0,
+    messages: 0,
+    ofClients: 0,
+    isOver: false,
+  };
   /** The latest messages, as a ring buffer. */
   readonly #latest: JournalEvent["packet"][] = [];
   readonly #lastReceived = new LastReceived();
@@ -93,9 +101,10 @@ export class SeedProgressReporter {
     if (involvesClient(packet)) this.#reach.ofClients++;
   };
 
-  readonly onEvent = (time: number): void => {
+  readonly onEvent = (time: number, share: number = 0): void => {
     this.watcher?.leave();
     this.#reach.time = time;
+    this.#reach.share = share;
     if (
       ++this.#events % this.eventsPerCheck > 0 ||
       realNow() - this.#reportedAt < INTERVAL

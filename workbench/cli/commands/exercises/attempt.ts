@@ -12,6 +12,7 @@ import {
   describeGap,
   describeLevels,
   FLY_IO_CREDIT,
+  type FlyIoFigures,
   flyIoFlags,
   type Level,
   levelOf,
@@ -33,7 +34,12 @@ import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
 import { nextUnsolved, type SelectedStage } from "./select_stage.ts";
 import { StagePools, STANDSTILL_SECONDS } from "./stage_pools.ts";
-import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
+import {
+  formatSuggestions,
+  formatTitle,
+  type Suggestion,
+  wrap,
+} from "./stage_text.ts";
 
 /** The flags of every command that checks a stage. */
 export const attemptFlags = {
@@ -138,6 +144,7 @@ function conclude(
   options: AttemptOptions,
 ): number {
   const passed = hasPassed(outcome, options);
+  if (outcome.flyIoFigures) saveFigures(project, stage, outcome.flyIoFigures);
   if (outcome.isUnchecked || isUndecided(outcome)) return 2;
   const isWeaker = outcome.realTime || outcome.skippedRaces;
   if (passed && isWeaker) {
@@ -155,13 +162,21 @@ function conclude(
     inform(formatNext(next));
     return 0;
   }
-  const suggestions = formatSuggestions([
-    level === "fly.io"
-      ? [`${stage.id} --fly-io-only`, "Pass at fly.io's level and go on"]
-      : [`task ${stage.id}`, "Read the task"],
-    suggestHelp(project, stage),
-  ]);
-  inform(`\n${suggestions}`);
+  const suggestions: Suggestion[] = [suggestHelp(project, stage)];
+  if (level !== "fly.io") {
+    suggestions.unshift([`task ${stage.id}`, "Read the task"]);
+  } else if (isWeaker) {
+    suggestions.unshift([
+      `${stage.id} --fly-io-only`,
+      "Record a pass at fly.io's level",
+    ]);
+  } else if (next !== undefined) {
+    suggestions.unshift([
+      `task ${next.id}`,
+      "The pass at fly.io's level is recorded. To go on",
+    ]);
+  }
+  inform(`\n${formatSuggestions(suggestions)}`);
   return 1;
 }
 
@@ -178,6 +193,18 @@ function saveOutcome(
   } else if (level === "fly.io" && project.levelOf(id) !== "strict") {
     project.record(id, { passedFlyIo: true, ...cleared });
   } else if (!passed) project.record(id, { failing: true });
+}
+
+/** Saves the figures of fly.io's test, which the next check shows beside its own. */
+function saveFigures(
+  project: Project,
+  { id }: Stage,
+  figures: FlyIoFigures,
+): void {
+  const entries = Object.entries(figures)
+    .filter(([, value]) => Number.isFinite(value))
+    .map(([name, value]) => [name, Number(value.toFixed(5))]);
+  project.record(id, { figures: Object.fromEntries(entries) });
 }
 
 function formatNext(next: Stage | undefined): string {
@@ -224,6 +251,7 @@ export async function buildAndCheck(
       ...options,
       pools,
       hasFewerRuns,
+      previousFigures: project.progressOf(stage.id).figures,
       invocation: { args, env },
       rebuild: buildCommand(project, target),
     });

@@ -12,7 +12,6 @@ import {
   levelOf,
   needsFlyIoTest,
   type Outcome,
-  type Outcomes,
   undecided,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
@@ -24,15 +23,14 @@ import { checkInRealTime, flyIoTestInRealTime } from "./real_time_check.ts";
 import {
   checkBySimulation,
   type PooledSettings,
-  simulateFlyIoTest,
+  type SimulatedResult,
 } from "./simulated_check.ts";
 import { wrap } from "./stage_text.ts";
 
 type LevelSettings = PooledSettings & { readonly realTime: boolean };
 
 /** The result of a check. */
-export interface AttemptResult {
-  readonly outcomes: Outcomes;
+export interface AttemptResult extends SimulatedResult {
   /** Whether the check ran in real time. */
   readonly realTime?: boolean;
   /** The module that was simulated, if the node had to be built as WebAssembly. */
@@ -80,45 +78,54 @@ export async function checkLevels(
   const { realTime, signal } = options;
   const { program, language } = target;
   const isExecutable = language.isTraced && module === undefined;
-  // After a strict pass, this test decides, so its failure is explained.
-  const flyIoOnly = outcomes.strict?.status === "passed";
-  if (flyIoOnly) inform("\nThe strict check passed. Next is fly.io's test.");
-  const settings = {
-    ...options,
-    flyIoOnly,
-    ...module !== undefined && { rebuild: rebuildOfModule(stage) },
-  };
-  const simulateTest = flyIoOnly ? checkBySimulation : simulateFlyIoTest;
-  const test = realTime
-    ? flyIoTestInRealTime(stage, program, settings)
-    : simulateTest(stage, module ?? program, isExecutable, settings);
+  // After a strict pass, this test decides, so its failure is shrunk.
+  const decides = outcomes.strict?.status === "passed";
+  if (decides) inform("\nThe strict check passed. Next is fly.io's test.");
+  else if (!realTime) {
+    inform("\nRunning fly.io's test. Ctrl-C keeps the failure above.");
+  }
+  const test: Promise<SimulatedResult> = realTime
+    ? flyIoTestInRealTime(stage, program, { ...options, flyIoOnly: decides })
+      .then((outcomes) => ({ outcomes }))
+    : checkBySimulation(stage, module ?? program, isExecutable, {
+      ...options,
+      flyIoOnly: true,
+      reported: decides ? undefined : result,
+      ...module !== undefined && { rebuild: rebuildOfModule(stage) },
+    });
   // Nothing that ends this test may lose the strict result.
-  const flyIo = await test.catch((error): Outcomes => {
-    if (signal.reason === SOURCE_CHANGED) throw error;
-    if (signal.aborted) return { "fly.io": undecided("It was interrupted") };
-    if (!(error instanceof RunError)) throw error;
-    return { "fly.io": undecided(error.message) };
-  });
+  const { outcomes: flyIo, flyIoFigures } = await test.catch(
+    (error): SimulatedResult => {
+      if (signal.reason === SOURCE_CHANGED) throw error;
+      if (!signal.aborted && !(error instanceof RunError)) throw error;
+      const reason = signal.aborted ? "It was interrupted" : error.message;
+      return { outcomes: { "fly.io": undecided(reason) } };
+    },
+  );
   const mayRace = result.hasRace && !realTime && levelOf(flyIo) === "fly.io";
   return {
     ...result,
+    flyIoFigures,
     outcomes: { ...outcomes, ...mayRace ? { "fly.io": DESPITE_RACE } : flyIo },
   };
 }
 
-/** Checks the stage's runs, and then the races of a node that passed them. */
+/** Checks the stage's seeds, then the races of a node that passed them, and its speed. */
 async function checkRunsAndRaces(
   stage: Stage,
   target: NodeTarget,
   options: LevelSettings,
 ): Promise<AttemptResult> {
   await using races = new RaceCheck(stage, target, options);
-  const outcome = await checkRuns(stage, target, {
-    ...options,
-    onProgress: races.follow,
-  });
-  if (levelOf(outcome.outcomes) !== "strict") return outcome;
   const { language } = target;
+  const outcome = await checkRuns(
+    stage,
+    target,
+    options,
+    language.races && races,
+  );
+  if (races.outcome?.status === "failed") return { ...outcome, hasRace: true };
+  if (levelOf(outcome.outcomes) !== "strict") return outcome;
   if (language.races === undefined) {
     const note = describeRacesWithoutBurst(
       language,
@@ -129,7 +136,7 @@ async function checkRunsAndRaces(
     if (note !== undefined) inform(`\n${wrap(note)}`);
     return outcome;
   }
-  const { status, reason } = await races.finish(outcome.module !== undefined);
+  const { status, reason } = races.outcome ?? await races.finish();
   // An incomplete check for races does not undo the pass of the other runs.
   const strict: Outcome = status === "failed"
     ? { status, reason }
@@ -146,13 +153,19 @@ async function checkRuns(
   stage: Stage,
   target: NodeTarget,
   options: LevelSettings,
+  races: RaceCheck | undefined,
 ): Promise<AttemptResult> {
   if (options.realTime) {
     const outcomes = await checkInRealTime(stage, target.program, options);
     return { outcomes, realTime: true };
   }
   try {
-    return await simulate(stage, target, options);
+    return await simulate(
+      stage,
+      target,
+      options,
+      options.flyIoOnly ? undefined : races,
+    );
   } catch (error) {
     if (!(error instanceof RunError)) throw error;
     inform(`\n${error.message}`);
@@ -178,12 +191,15 @@ async function simulate(
   stage: Stage,
   target: NodeTarget,
   settings: PooledSettings,
+  races: RaceCheck | undefined,
 ): Promise<AttemptResult> {
   const { program, language: { isTraced, wasi } } = target;
   try {
-    return {
-      outcomes: await checkBySimulation(stage, program, isTraced, settings),
-    };
+    return await checkBySimulation(stage, program, isTraced, {
+      ...settings,
+      onProgress: races?.follow,
+      beforeBenchmark: races && (() => races.finish()),
+    });
   } catch (error) {
     if (!(error instanceof UnsupportedError) || wasi === undefined) throw error;
     if (error instanceof NodeStuck) throw error;
@@ -194,10 +210,10 @@ async function simulate(
     inform(wrap(GOROUTINES_IN_ORDER));
   }
   const module = buildModule(target, wasi);
-  const outcomes = await checkBySimulation(stage, module, false, {
+  const result = await checkBySimulation(stage, module, false, {
     ...settings,
     rebuild: rebuildOfModule(stage),
-    onProgress: undefined,
+    beforeBenchmark: races && (() => races.finish(true)),
   });
-  return { outcomes, module };
+  return { ...result, module };
 }

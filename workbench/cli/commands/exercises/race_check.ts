@@ -69,6 +69,8 @@ interface Prepared extends RaceProgram {
 
 /** The check for races, which runs beside the stage's other runs. */
 export class RaceCheck implements AsyncDisposable {
+  /** The outcome, once {@linkcode finish} has returned it. */
+  outcome: Outcome | undefined;
   readonly #unneeded = new AbortController();
   #early: Promise<Prepared> | undefined;
 
@@ -83,8 +85,8 @@ export class RaceCheck implements AsyncDisposable {
     if (first !== undefined || exceeded.length > 0) {
       return this.#unneeded.abort();
     }
-    const { flyIoOnly, signal } = this.settings;
-    if (this.#early || flyIoOnly || seeds[0].status !== "passed") return;
+    const { signal } = this.settings;
+    if (this.#early || seeds[0].status !== "passed") return;
     this.#early = this.#prepare(
       AbortSignal.any([signal, this.#unneeded.signal]),
     );
@@ -98,6 +100,10 @@ export class RaceCheck implements AsyncDisposable {
    * @returns the outcome, which is not decided if the check was incomplete
    */
   async finish(isModule: boolean = false): Promise<Outcome> {
+    return this.outcome = await this.#judge(isModule);
+  }
+
+  async #judge(isModule: boolean): Promise<Outcome> {
     const { signal } = this.settings;
     if (isModule) await this[Symbol.asyncDispose]();
     inform("\nChecking for races between threads");

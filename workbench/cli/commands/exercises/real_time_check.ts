@@ -38,7 +38,7 @@ import {
 } from "../test.ts";
 import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { explainMissedLimits } from "./missed_limits.ts";
-import { formatFigures } from "./stage_text.ts";
+import { formatFigures, formatFlyIoFigures } from "./stage_text.ts";
 
 interface RepeatableResult extends TestResult {
   /** The command that repeats the run. */
@@ -132,6 +132,10 @@ export async function flyIoTestInRealTime(
   const replay = testCommandFor(options);
   if (result.asMaelstrom?.valid === true) {
     const limited = withFlyIoLimits(stage);
+    if (limited.benchmark.limits === undefined) {
+      const figures = stageFigures(basicFigures(result));
+      inform(`\n${formatFlyIoFigures(`${flyIoFlags(stage)}`, figures)}`);
+    }
     return {
       "fly.io": await applyLimits(limited, { ...result, replay }, settings),
     };

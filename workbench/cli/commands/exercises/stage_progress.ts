@@ -1,44 +1,42 @@
 /**
- * Shows the progress of a stage's check.
+ * Shows the progress of a stage's check on stderr.
  *
  * @module
  */
-import { counted } from "@glomers/common";
-import { type StageResult } from "@glomers/search/exercises";
+import {
+  type Level,
+  StageActivity,
+  type StageResult,
+} from "@glomers/search/exercises";
 import { type SeedPoolOptions } from "@glomers/search/pool";
-import { formatBar, ProgressLine } from "@glomers/terminal/streams";
+import { ProgressLine, type StatusLine } from "@glomers/terminal/streams";
 
+/** A bar that fills with the simulated time of the runs that are due. */
 export class StageProgress extends ProgressLine {
-  #activity: string | undefined;
+  readonly #activity: StageActivity;
 
-  constructor(activity: string = "Starting the simulator") {
-    super();
-    this.#activity = activity;
-    this.draw(activity);
+  constructor(level: Level, line?: StatusLine) {
+    super(line);
+    this.#activity = new StageActivity(level);
+    this.draw("Starting the simulator");
   }
 
-  show({ status, seeds }: StageResult): void {
-    const passed = seeds.filter((seed) => seed.status === "passed").length;
-    const activities: Partial<Record<StageResult["status"], string>> = {
-      running: `${formatBar(passed / seeds.length)} ${passed} of ${
-        counted(seeds.length, "seed")
-      } passed`,
-      measuring: "All seeds passed. Measuring performance",
-    };
-    const text = this.#activity = activities[status];
-    if (text === undefined) return this.erase();
-    this.update(() => text);
+  show(result: StageResult): void {
+    this.#activity.follow(result);
+    const { current } = this.#activity;
+    if (current === undefined) return this.erase();
+    this.update(() => current.text, current.share);
     // The next status may be far off, so a terminal must not skip this one.
-    this.draw(text);
+    this.draw(current.text, current.share);
   }
 
   /** Shows how far a slow run has come. */
-  readonly showRun: SeedPoolOptions["onProgress"] = ({ run }, { time }) => {
-    if (this.#activity === undefined) return;
-    this.update(() =>
-      `${this.#activity}; seed ${run.seed} is at ${
-        (time / 1000).toFixed(1)
-      } simulated s`
-    );
+  readonly showRun: SeedPoolOptions["onProgress"] = (
+    { run },
+    { share = 0 },
+  ) => {
+    this.#activity.shares.set(run.seed, share);
+    const { current } = this.#activity;
+    if (current !== undefined) this.update(() => current.text, current.share);
   };
 }

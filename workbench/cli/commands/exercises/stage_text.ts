@@ -9,12 +9,15 @@ import { type Figures, type Request, type Stage } from "@glomers/exercises";
 import { libraryCall, messagingCalls } from "@glomers/exercises/service-calls";
 import {
   benchmarkFlags,
+  describeFigures,
   describeSearch,
   describeStrictness,
   FIGURE_NAMES,
   FIGURE_TITLES,
   type FigureRange,
+  type FlyIoFigures,
   formatFigure,
+  hasFlyIoBenchmark,
   seedCount,
   type StageResult,
 } from "@glomers/search/exercises";
@@ -151,10 +154,18 @@ function formatCriterion(stage: Stage, seeds: number): string {
   return [...lines, ...limits].join("\n");
 }
 
-const benchmarkHeading = (flags: string, runs: number = 1): string =>
-  `Performance ${
-    runs > 1 ? `as the median of ${runs} runs` : "in a run"
-  } without faults (${flags}):`;
+/** Says which runs a table of figures comes from. */
+function benchmarkHeading(
+  stage: Stage,
+  flags: string,
+  runs: number = 1,
+): string {
+  const origin = hasFlyIoBenchmark(stage)
+    ? "under fly.io's command"
+    : "in our benchmark without faults";
+  const median = runs > 1 ? `, as the median of ${runs} runs` : "";
+  return `Performance ${origin}${median} (${flags}):`;
+}
 
 /** Says why a benchmark ended early. */
 export function formatMiss(
@@ -172,7 +183,7 @@ export function formatMiss(
     ? ` ${counted(runs - 1, "other seed")} also missed a limit.`
     : "";
   return [
-    benchmarkHeading(benchmarkFlags(stage)),
+    benchmarkHeading(stage, benchmarkFlags(stage)),
     wrap(
       `The run was stopped at ${
         (time / 1000).toFixed(1)
@@ -186,47 +197,81 @@ export function formatMiss(
   ].join("\n");
 }
 
-/** Compares the learner's figures with the limits and with our solution. */
-export function formatFigures(
-  { benchmark }: Stage,
+/** A column of a table: its title, and its cells by the titles of the rows. */
+type Column = readonly [title: string, cells: ReadonlyMap<string, string>];
+
+/** Formats the learner's figures, those of the previous check, and other columns. */
+function formatTable(
   flags: string,
-  figures: Figures,
-  exceeded: readonly (keyof Figures)[],
-  range?: FigureRange,
+  figures: FlyIoFigures,
+  previous: Partial<FlyIoFigures> | undefined,
+  others: readonly Column[] = [],
 ): string {
-  const { limits, reference } = benchmark;
-  const rows = FIGURE_NAMES.map((key) => {
-    const limit = limits?.[key];
-    return [
-      FIGURE_TITLES[key],
-      formatFigure(key, figures[key]),
-      ...range
-        ? [
-          `${formatFigure(key, range.low[key])} to ${
-            formatFigure(key, range.high[key])
-          }`,
-        ]
-        : [],
-      formatFigure(key, reference[key]),
-      limit === undefined ? "none" : `< ${formatFigure(key, limit)}`,
-      exceeded.includes(key) ? "too high" : "",
-    ];
-  });
-  const head = [
-    "",
-    "your node",
-    ...range ? ["range"] : [],
-    "our solution",
-    "limit",
-    "",
-  ];
-  const table = aligned([head, ...rows], (column) => column === 0);
+  const columns: Column[] = [["your node", describeFigures(figures)]];
+  if (previous) columns.push(["previous check", describeFigures(previous)]);
+  const titles = new Set(columns.flatMap(([, cells]) => [...cells.keys()]));
+  columns.push(...others);
+  const table = aligned([
+    ["", ...columns.map(([title]) => title)],
+    ...[...titles].map((title) => [
+      title,
+      ...columns.map(([heading, cells]) =>
+        cells.get(title) ?? (heading && "-")
+      ),
+    ]),
+  ], (column) => column === 0);
   const latency = flags.startsWith("-w broadcast ")
     ? "the time until a value appears in every read"
     : "the time until a client receives the reply";
-  return [
-    benchmarkHeading(flags, range?.runs),
-    indent(table.join("\n")),
-    `Latency is ${latency}.`,
-  ].join("\n");
+  return `${indent(table.join("\n"))}\nLatency is ${latency}.`;
+}
+
+/** Compares the figures of fly.io's test with those of the previous check. */
+export function formatFlyIoFigures(
+  flags: string,
+  figures: FlyIoFigures,
+  previous?: Partial<FlyIoFigures>,
+): string {
+  return `Performance under fly.io's command (${flags}):\n${
+    formatTable(flags, figures, previous)
+  }`;
+}
+
+/** Compares the learner's figures with the limits and with our solution. */
+export function formatFigures(
+  stage: Stage,
+  flags: string,
+  figures: FlyIoFigures,
+  exceeded: readonly (keyof Figures)[],
+  range?: FigureRange,
+  previous?: Partial<FlyIoFigures>,
+): string {
+  const { limits, reference } = stage.benchmark;
+  const column = (
+    title: string,
+    cell: (key: keyof Figures) => string,
+  ): Column => [
+    title,
+    new Map(FIGURE_NAMES.map((key) => [FIGURE_TITLES[key], cell(key)])),
+  ];
+  const table = formatTable(flags, figures, previous, [
+    ...range
+      ? [
+        column("range", (key) =>
+          `${formatFigure(key, range.low[key])} to ${
+            formatFigure(key, range.high[key])
+          }`),
+      ]
+      : [],
+    ["our solution", describeFigures(reference)],
+    column(
+      "limit",
+      (key) =>
+        limits?.[key] === undefined
+          ? "none"
+          : `< ${formatFigure(key, limits[key])}`,
+    ),
+    column("", (key) => exceeded.includes(key) ? "too high" : ""),
+  ]);
+  return `${benchmarkHeading(stage, flags, range?.runs)}\n${table}`;
 }

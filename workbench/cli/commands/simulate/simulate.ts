@@ -58,6 +58,7 @@ import {
 import { type PreparedProgram, prepareProgram } from "./prepare_program.ts";
 import { search } from "./search.ts";
 import { shrink } from "./shrink.ts";
+import { SimulationProgress } from "../../terminal/simulation_progress.ts";
 
 export const command: CommandModule = {
   syntax: simulateSyntax,
@@ -158,6 +159,7 @@ async function runSeeds(
     () => openPool({ ...poolOptions, timeout: options.seedTimeout, signal }),
   );
   const store = isReplay ? Store.make(name) : undefined;
+  using progress = new SimulationProgress("Simulating");
   const settings: SeedPoolOptions = {
     ...poolOptions,
     storePath: store?.path || undefined,
@@ -169,7 +171,8 @@ async function runSeeds(
     showLogs: isReplay || printsLogs(options),
     signal,
   };
-  await using pool = openPool(settings);
+  const onProgress = isReplay ? progress.show : undefined;
+  await using pool = openPool({ ...settings, onProgress });
   const openAnother = (overrides?: Partial<SeedPoolOptions>) =>
     openPool({ ...settings, ...overrides });
   // A shrunk run may have no successful write, whatever the node implements.

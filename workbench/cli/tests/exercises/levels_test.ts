@@ -49,10 +49,12 @@ Deno.test(
     const text = await expectExit(learner, "status", 0);
     assert.match(text, /echo\.ts +passed$/m);
     assert.match(text, /^> +2 .* failing +1 hint$/m);
-    assert.equal(
+    const saved = JSON.parse(
       Deno.readTextFileSync(join(learner.root, "glomers.json")),
-      stored,
     );
+    assert.equal(saved.stages["1"].figures.msgsPerOp, 0);
+    delete saved.stages["1"].figures;
+    assert.deepEqual(saved, JSON.parse(stored));
   },
 );
 
@@ -82,7 +84,7 @@ Deno.test(
       text,
       /^fly\.io's test does not check whether the nodes converge\.$/m,
     );
-    assert.deepEqual(learner.project.progressOf("6b"), { passedFlyIo: true });
+    assert.equal(learner.project.levelOf("6b"), "fly.io");
     assert.match(
       await expectExit(learner, "status", 0),
       /^> +6b .*passes fly\.io's test only$/m,
@@ -215,5 +217,40 @@ Deno.test(
       /^fly\.io's test: not decided\./m,
     );
     assert.deepEqual(learner.project.progressOf("1"), {});
+  },
+);
+
+Deno.test(
+  "levels: fly.io's figures are shown beside those of the previous check",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.solve("counter.ts");
+    const first = await expectExit(learner, "4 --fly-io-only", 0);
+    assert.match(
+      first,
+      /^Performance under fly\.io's command.*\n +your node\n/m,
+    );
+    assert.match(first, /^ +store requests per operation +[\d.]+$/m);
+    assert.match(
+      await expectExit(learner, "4 --fly-io-only", 0),
+      /your node +previous check\n +messages per operation +([\d.]+) +\1\n/,
+    );
+  },
+);
+
+Deno.test(
+  "levels: fly.io's failure gets a replay of its own only if it differs",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    const replaysOf = async () =>
+      (await expectExit(learner, "1 --shrink-runs 0", 1)).match(/^replay /gm)
+        ?.length;
+    assert.equal(await replaysOf(), 1);
+    const twoBugs =
+      "isBroken = true; }); node.after(1, () => { throw new Error('early');";
+    learner.write("echo.ts", echoThatLater(twoBugs));
+    assert.equal(await replaysOf(), 2);
   },
 );

@@ -176,6 +176,7 @@ Deno.test("a data race fails a stage and shows both lines", GO, async () => {
   assert.equal(code, 1, text);
   const quotes = text.match(/ cmd\/txn\/main\.go:\d+:\n.*registers\[/g);
   assert.equal(quotes?.length, 2, text);
+  assert.doesNotMatch(text, /in our benchmark|--fly-io-only/);
 });
 
 Deno.test("the runs of every stage can be performed in real time", () => {
@@ -219,5 +220,5 @@ Deno.test("a pass without the detector says how to get it", GO, async () => {
   assert.equal(code, 0, text);
   assert.match(text, /CGO_ENABLED=1/);
   assert.doesNotMatch(text, /detector\swas\son/);
-  assert.deepEqual(learner.project.progressOf("6a"), {});
+  assert.equal(learner.project.levelOf("6a"), undefined);
 });

@@ -17,7 +17,8 @@ Deno.test(
     learner.solve("echo.ts");
     const { code, text } = await learner.glomers("1", "lib");
     assert.equal(code, 0, text);
-    assert.deepEqual(learner.project.progressOf("1"), { passed: true });
+    const { figures: _, ...progress } = learner.project.progressOf("1");
+    assert.deepEqual(progress, { passed: true });
     assert.equal(learner.project.current, "2");
   },
 );

@@ -46,9 +46,10 @@ async function expectStage(
   learner.write(project.language.source(exercise.id), answer);
   const { failing: _, ...passes } = project.progressOf(id);
   const text = await expectExit(outcome === "passed" ? 0 : 1, id, root);
+  const progress = project.progressOf(id);
   assert.deepEqual(
-    project.progressOf(id),
-    { ...passes, [outcome]: true },
+    { ...progress, figures: undefined },
+    { ...passes, [outcome]: true, figures: undefined },
     text,
   );
   if (outcome === "passed") {

@@ -143,7 +143,9 @@ const PYTHON_START =
 /** Matches the line between an exception and the one that it led to. */
 const PYTHON_CHAIN = /^(?:During handling of the|The) above exception\b/;
 const PYTHON_LOCATION = /^\s+File "(?<file>[^"]+)", line (?<line>\d+)/;
-const PYTHON_LIBRARY = /^<|\/lib\/python[\d.]*\/|-packages\/|\/maelstrom\.py$/;
+const PYTHON_LIBRARY = /^<|\/lib\/python[\d.]*\/|-packages\/|\/glomers_shim\//;
+/** Matches the node library, which may be ours or one that the user wrote. */
+const PYTHON_NODE_LIBRARY = /(?:^|\/)maelstrom\.py$/;
 const namesException = (line: string): boolean =>
   /^\S/.test(line) && !PYTHON_START.test(line) && !PYTHON_CHAIN.test(line);
 
@@ -156,9 +158,20 @@ const python: TraceFormat = {
   parse(lines, before) {
     const text = lines.findLast(namesException);
     if (text === undefined) return undefined;
-    const location = locationsIn(lines, PYTHON_LOCATION)
-      .findLast(({ file }) => !PYTHON_LIBRARY.test(file));
-    return { text, location, hasEscaped: before.some(beginsReport) };
+    const frames = locationsIn(lines, PYTHON_LOCATION)
+      .filter(({ file }) => !PYTHON_LIBRARY.test(file));
+    const caller = frames.findLast(({ file }) =>
+      !PYTHON_NODE_LIBRARY.test(file)
+    );
+    // The mistake may be in the node library or in the call, so name both.
+    const origin = isFailedCall(text) ? caller : frames.at(-1);
+    return {
+      text: caller && origin !== caller
+        ? `${text} (raised at maelstrom.py:${origin?.line})`
+        : text,
+      location: caller ?? origin,
+      hasEscaped: before.some(beginsReport),
+    };
   },
 };
 

@@ -177,6 +177,7 @@ export class ModuleNode implements NodeHost {
   deliver(packet: Packet): void {
     const wasi = this.#wasi;
     if (wasi === undefined) return;
+    this.#supervisor.received(packet, packet.line);
     const input = (overtakes = false) =>
       this.#unlessFrozen(() => {
         if (this.#wasi === wasi) wasi.input(`${packet.line}\n`, overtakes);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type DiskFault } from "../../disk/disk_fault.ts";
 import { Supervisor } from "../../hosts/supervisor.ts";
+import { type Packet } from "../../network/journal.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const MESSAGE = '{"src":"n0","dest":"c0","body":{"type":"init_ok"}}';
@@ -75,4 +76,30 @@ Deno.test("supervisor: the stdout of a killed incarnation is ignored", () => {
   supervisor.started();
   streams.stdout(bytes("garbage\n"));
   assert.deepEqual(events, {});
+});
+/** Returns the report of a node that receives a line, logs another and exits. */
+function exitAfter(line: string, logged: string): string {
+  const { supervisor, streams, events } = supervise();
+  const packet = { src: "n1", dest: "n0", body: { type: "gossip" } } as Packet;
+  supervisor.received(packet, line);
+  streams.stderr(bytes(`${logged}\n`));
+  supervisor.exited({ cause: "status 1" });
+  return events.exited;
+}
+
+const TOO_LONG = "2027/01/01 10:00:00 bufio.Scanner: token too long";
+
+Deno.test("supervisor: a line that Go's library cannot read is named, with its size in bytes", () => {
+  assert.match(
+    exitAfter("é".repeat(35_000), TOO_LONG),
+    /type gossip from n1 with 70,000 bytes.* below 65,536 bytes/,
+  );
+});
+
+Deno.test("supervisor: a long line is not blamed for another crash, nor a short one for this crash", () => {
+  assert.doesNotMatch(
+    exitAfter("x".repeat(70_000), "panic: index out of range"),
+    /65,536/,
+  );
+  assert.doesNotMatch(exitAfter("x".repeat(65_535), TOO_LONG), /65,536/);
 });

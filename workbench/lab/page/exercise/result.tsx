@@ -76,6 +76,13 @@ export function Result(
                 isFlyIoOnly={isFlyIoOnly}
               />
             )
+            : status === "checking" && state.activity
+            ? (
+              <label class="small soft activity">
+                {state.activity.text}
+                <progress value={state.activity.share} />
+              </label>
+            )
             : <p class="small soft">{captionOf(stage, state)}</p>}
           <h2>{headline}</h2>
           <p class="unseen" role="status">
@@ -185,9 +192,6 @@ function captionOf(
   if (status === "checking" && outcomes) return "Running fly.io's test …";
   if (status === "checking" && result?.status === "shrinking") {
     return "Searching for a smaller failing run …";
-  }
-  if (status === "checking" && result?.status === "measuring") {
-    return "Measuring performance …";
   }
   return `Stage ${stage.id}, one run per seed`;
 }

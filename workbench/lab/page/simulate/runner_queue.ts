@@ -4,11 +4,12 @@
  * @module
  */
 import { type JobResult, type WorkerJob } from "../../run/protocol.ts";
-import { JobCancelled, Runner } from "../worker.ts";
+import { JobCancelled, Runner, type WorkerOptions } from "../worker.ts";
 
 interface QueuedJob {
   readonly job: WorkerJob;
   readonly signal?: AbortSignal;
+  readonly progressed?: WorkerOptions["progressed"];
   readonly resolve: (outcome: JobResult) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -35,9 +36,13 @@ export class RunnerQueue {
    * @throws {JobFailed} if the job fails or times out
    * @throws {JobCancelled} if the job is canceled
    */
-  run(job: WorkerJob, signal?: AbortSignal): Promise<JobResult> {
+  run(
+    job: WorkerJob,
+    signal?: AbortSignal,
+    progressed?: WorkerOptions["progressed"],
+  ): Promise<JobResult> {
     return new Promise((resolve, reject) => {
-      this.#queue.push({ job, signal, resolve, reject });
+      this.#queue.push({ job, signal, progressed, resolve, reject });
       this.#next();
     });
   }
@@ -59,13 +64,13 @@ export class RunnerQueue {
 
   #next(): void {
     while (this.#queue.length > 0) {
-      const { job, signal, resolve, reject } = this.#queue[0];
+      const { job, signal, progressed, resolve, reject } = this.#queue[0];
       if (this.#isClosed || signal?.aborted) {
         reject(new JobCancelled("cancelled"));
       } else {
         const runner = this.#idle.pop();
         if (runner === undefined) return;
-        runner.run(job, { timeout: this.timeout })
+        runner.run(job, { timeout: this.timeout, progressed })
           .then(resolve, reject)
           .finally(() => {
             this.#idle.push(runner);

@@ -7,8 +7,10 @@
 import { type Stage } from "@glomers/exercises";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
+  type Activity,
   checkStage,
   failed,
+  type Level,
   levelOf,
   needsFlyIoTest,
   type Outcome,
@@ -16,6 +18,7 @@ import {
   problemOf,
   runFlyIoTest,
   scripted,
+  StageActivity,
   type StageCheckOptions,
   stageJob,
   type StageResult,
@@ -40,7 +43,11 @@ export interface Workers {
   /** The number of jobs that run in parallel. */
   readonly size: number;
   /** Runs a job. `signal` cancels the job unless it has already started. */
-  run(job: WorkerJob, signal?: AbortSignal): Promise<JobResult>;
+  run(
+    job: WorkerJob,
+    signal?: AbortSignal,
+    progressed?: (share: number) => void,
+  ): Promise<JobResult>;
   /** Cancels all running and queued jobs. */
   cancel(): void;
 }
@@ -69,6 +76,8 @@ export interface CheckState {
   /** The program that was checked. */
   readonly source?: ProgramSource;
   readonly result?: StageResult;
+  /** The test that is running, and how much of it is done. */
+  readonly activity?: Activity;
   /** The outcomes of the levels that have been tried. */
   readonly outcomes?: Outcomes;
   /** The reason why the program could not be loaded or run to its end. */
@@ -130,17 +139,11 @@ export class StageCheck {
         this.#failedBefore;
     this.state = { status: "checking", source };
     this.#update({});
-    const options = {
-      program: source.main,
-      runner: this.#seeds(source),
-      signal,
-    };
     let outcomes: Outcomes;
     try {
       ({ outcomes } = await checkStage(this.stage, {
-        ...options,
+        ...this.#optionsFor("strict", source, signal),
         largeFailure: LARGE_FAILURE,
-        onProgress: (progress) => signal.aborted || this.#progress(progress),
       }));
     } catch (error) {
       if (signal.aborted) return;
@@ -151,6 +154,7 @@ export class StageCheck {
     // The learner can study the strict result while fly.io's test runs.
     const shown = this.#showResult();
     if (needsFlyIoTest(this.stage, outcomes)) {
+      const options = this.#optionsFor("fly.io", source, signal);
       const flyIo = await this.#runFlyIoTest(options).catch((error) => ({
         "fly.io": undecided(
           `A run could not finish. ${failureOf(error).message}`,
@@ -163,6 +167,32 @@ export class StageCheck {
     await shown;
   }
 
+  /** Returns the options of one level's check, which report its progress. */
+  #optionsFor(
+    level: Level,
+    source: ProgramSource,
+    signal: AbortSignal,
+  ): StageCheckOptions {
+    const activity = new StageActivity(level);
+    const showActivity = () => {
+      if (!signal.aborted) this.#update({ activity: activity.current });
+    };
+    return {
+      program: source.main,
+      level,
+      signal,
+      runner: this.#seeds(source, ({ run }, share) => {
+        activity.shares.set(run.seed, share);
+        showActivity();
+      }),
+      onProgress: (result) => {
+        activity.follow(result);
+        if (level === "strict" && !signal.aborted) this.#progress(result);
+        showActivity();
+      },
+    };
+  }
+
   /** Runs fly.io's test. After a strict pass, its failure is shrunk and shown. */
   async #runFlyIoTest(options: StageCheckOptions): Promise<Outcomes> {
     if (this.state.outcomes?.strict?.status !== "passed") {
@@ -170,7 +200,6 @@ export class StageCheck {
     }
     const result = await checkStage(this.stage, {
       ...options,
-      level: "fly.io",
       stopAtFirstFailure: true,
       largeFailure: LARGE_FAILURE,
     });
@@ -302,7 +331,10 @@ export class StageCheck {
     }
   }
 
-  #seeds(source: ProgramSource): Seeds {
+  #seeds(
+    source: ProgramSource,
+    progressed: (job: SeedJob, share: number) => void,
+  ): Seeds {
     const { workers } = this;
     return {
       async *all<J extends SeedJob>(jobs: Iterable<J>) {
@@ -314,7 +346,12 @@ export class StageCheck {
             ...workerJob(seedJob, source),
             maxMessages: messageLimit(seedJob.run),
           };
-          return (await workers.run(job, reading.signal)).verdict;
+          const { verdict } = await workers.run(
+            job,
+            reading.signal,
+            (share) => progressed(seedJob, share),
+          );
+          return verdict;
         };
         try {
           yield* inOrder(jobs, verdictOf, LOOKAHEAD * workers.size);

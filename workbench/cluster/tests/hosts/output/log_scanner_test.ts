@@ -135,3 +135,28 @@ Deno.test("log scanner: ordinary logs and logged messages are not problems", () 
     [],
   );
 });
+
+Deno.test("log scanner: an exception in maelstrom.py has its line there, and that of the call", () => {
+  const describe = (...files: string[]) => {
+    const [{ text, location }] = scan(
+      "Traceback (most recent call last):",
+      ...files.map((file, i) =>
+        `  File "/home/me/${file}", line ${i + 1}, in f`
+      ),
+      "KeyError: 'x'",
+    );
+    return `${location?.file}:${location?.line} ${text}`;
+  };
+  assert.equal(
+    describe("maelstrom.py", "maelstrom.py"),
+    "/home/me/maelstrom.py:2 KeyError: 'x'",
+  );
+  assert.equal(
+    describe("maelstrom.py", "node.py"),
+    "/home/me/node.py:2 KeyError: 'x'",
+  );
+  assert.equal(
+    describe("node.py", "maelstrom.py"),
+    "/home/me/node.py:1 KeyError: 'x' (raised at maelstrom.py:2)",
+  );
+});
