@@ -5,10 +5,13 @@
  * @module
  */
 import { loadOrExit, tryRunBundled } from "@glomers/cli/bundled";
+import { shell } from "@glomers/flags/shell";
 
-await tryRunBundled(Deno.args);
+const args = Deno.args.map(shell.restore);
+
+await tryRunBundled(args);
 
 const { main } = await loadOrExit<typeof import("@glomers/cli")>(
   import.meta.resolve("@glomers/cli"),
 );
-await main(Deno.args);
+await main(args);

@@ -266,3 +266,16 @@ Deno.test("packages: a folder of the cluster imports only those below it in its 
     [],
   );
 });
+
+Deno.test("packages: only the seams that dev/architecture.md lists ask for the operating system", () => {
+  const [, section] = read("dev/architecture.md").split("## Operating systems");
+  const asking = modules.filter((path) =>
+    !isTest(path) && !path.startsWith("dev/") &&
+    /\bIS_WINDOWS\b|build\.os\b|"win32"|\.platform\s*[=!]=/.test(read(path))
+  );
+  assert.ok(asking.length > 0);
+  assert.deepEqual(
+    asking.filter((path) => !section.includes(`\`${path}\``)),
+    [],
+  );
+});

@@ -386,7 +386,7 @@ Deno.test("run.sh: every command gets the installed Deno and the path of the scr
     }
   }));
 
-Deno.test("run.sh: without npm, Deno's installer provides the pinned version", () =>
+Deno.test("run.sh: without an npm for this system, Deno's installer provides the pinned version", () =>
   withMachine(async (machine) => {
     const run = await copyOfProject(machine);
     for (
@@ -398,6 +398,9 @@ Deno.test("run.sh: without npm, Deno's installer provides the pinned version", (
       await Deno.symlink(path, join(machine.folder, "bin", tool));
     }
     const env = { PATH: join(machine.folder, "bin") };
+    // WSL has the npm of Windows on its PATH.
+    await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
+    await machine.script("bin/node.exe", "");
     await machine.script("bin/curl", "#!/bin/sh\nexit 6\n");
     const offline = await output(command(machine, run, ["1"], env));
     assert.equal(offline.code, 2);

@@ -11,11 +11,11 @@ import {
   camel,
   type Flag,
   type Flags,
-  quoted,
   toggle,
   UsageError,
   type Values,
 } from "./flags.ts";
+import { quoted } from "./shell_words.ts";
 
 /** Hyphens or typographic dashes at the start of an argument. */
 const LEADING_DASHES = /^[-\u2010-\u2015\u2212]+/;

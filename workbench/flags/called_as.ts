@@ -4,9 +4,11 @@
  *
  * @module
  */
+import { shell } from "./shell_words.ts";
+import { RUN_SCRIPT } from "@glomers/common/platform";
 
 /** Returns the shell text that starts glomers. */
-let program = (): string => "./run.sh";
+let program = (): string => shell.command(RUN_SCRIPT);
 
 /**
  * Sets the prefix of printed commands, such as `./run.sh`. It is determined

@@ -5,8 +5,10 @@
  */
 import { readFile, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { RunError } from "@glomers/common";
+import { refusalOnWindows } from "@glomers/common/platform";
 import { linesOf } from "@glomers/common";
-import { signalGroup, Watchdog } from "@glomers/cluster/system";
+import { signalGroup, startWatchdog } from "@glomers/cluster/system";
 import { type Summary } from "@glomers/cluster/workloads";
 import { UnreadNodes } from "./missing_final_reads.ts";
 import { summarize } from "./maelstrom_results.ts";
@@ -28,9 +30,11 @@ export async function runMaelstrom(
   folder: string,
   signal?: AbortSignal,
 ): Promise<Summary> {
+  const refusal = refusalOnWindows("Running the real Maelstrom");
+  if (refusal) throw new RunError(refusal);
   const latest = join(folder, "store", "latest");
   await rm(latest, { force: true }); // never read an older run's results
-  await using watchdog = new Watchdog();
+  await using watchdog = startWatchdog();
   let child: Deno.ChildProcess;
   try {
     child = new Deno.Command(executable, {

@@ -9,6 +9,7 @@
  *
  * @module
  */
+import { fileUrl } from "@glomers/common/platform";
 import {
   areUnchanged,
   type BundleKey,
@@ -40,7 +41,6 @@ const EXTENSION =
 export async function tryRunBundled(
   args: readonly string[],
 ): Promise<void> {
-  if (Deno.build.os === "windows") return; // The cache assumes POSIX paths.
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
   if (name === "check") {
     const entry = await importBundle<typeof import("./entry.ts")>(CHECK_BUNDLE);
@@ -84,9 +84,8 @@ async function importBundle<Module>(
   const manifest = findBundle(key, folders) ?? await build(key, folders);
   if (manifest?.script === undefined) return undefined;
   const { script, outputs } = manifest;
-  const url = `file://${script.split("/").map(encodeURIComponent).join("/")}`;
   try {
-    return await import(url);
+    return await import(fileUrl(script));
   } catch (error) {
     // Another process may have deleted the bundle since the manifest was read.
     if (!areUnchanged(outputs)) return undefined;

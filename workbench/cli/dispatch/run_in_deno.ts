@@ -16,6 +16,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { IS_WINDOWS } from "@glomers/common/platform";
 import { RunError } from "@glomers/common";
 import {
   downloadDenoWith,
@@ -30,8 +31,6 @@ import { calledAs } from "@glomers/flags/command";
 /** The version of Deno to install. */
 const VERSION = "2.9.6";
 const OLDEST = [2, 9];
-
-const isWindows = process.platform === "win32";
 
 /** The child's exit code for an invalid verdict. Deno itself fails with 1. */
 const INVALID = 71;
@@ -99,7 +98,7 @@ function isRecent(deno: string): boolean {
 function downloadDeno(reason: string): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
   const folder = join(cache, "glomers", VERSION);
-  const file = isWindows ? "deno.exe" : "deno";
+  const file = IS_WINDOWS ? "deno.exe" : "deno";
   const deno = join(folder, file);
   if (existsSync(deno)) return deno;
   console.error(
@@ -118,7 +117,11 @@ function downloadDeno(reason: string): string {
       "--ignore-scripts",
       "--loglevel=error",
       `deno@${VERSION}`,
-    ], { cwd: work, stdio: ["ignore", "ignore", "inherit"], shell: isWindows });
+    ], {
+      cwd: work,
+      stdio: ["ignore", "ignore", "inherit"],
+      shell: IS_WINDOWS,
+    });
     const packages = join(work, "node_modules", "@deno");
     const [name] = readdirSync(packages);
     renameSync(join(packages, name, file), deno);

@@ -35,10 +35,13 @@ export function formatWorkflow({ workflowSteps }: Language): string {
   const steps = [
     "- uses: actions/checkout@v7",
     ...workflowSteps,
+    "- name: Make the scripts executable, which Git on Windows does not record",
+    "  run: git grep -lz '^#!' | xargs -0r chmod +x",
     "- name: Unpack glomers",
     "  run: |",
     '    mkdir "$RUNNER_TEMP/glomers"',
     `    tar -xzf ${ARCHIVE_FILE} -C "$RUNNER_TEMP/glomers"`,
+    `    chmod +x "$RUNNER_TEMP/glomers/${ENTRY_POINT}"`,
     "- name: Recheck the passed stages",
     "  run: |",
     `    "$RUNNER_TEMP/glomers/${ENTRY_POINT}" status --check`,

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { quoted } from "@glomers/flags";
 import { buildProgram } from "../build/build_program.ts";
-import { asCommandWord } from "../dispatch/invocation.ts";
+import { shell } from "@glomers/flags/shell";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
 import { AWKWARD_NAMES, folderWith } from "@glomers/test-support/system";
@@ -127,7 +127,7 @@ Deno.test("file names: a printed command finds run.sh in any folder", () => {
       ...folders.map((folder) => `${folder}/run.sh`),
     ]
   ) {
-    assert.deepEqual(pasted(`${asCommandWord(script)} soak`, script), ["soak"]);
+    assert.deepEqual(pasted(`${shell.command(script)} soak`, script), ["soak"]);
   }
 });
 

@@ -1,4 +1,4 @@
-/** Tests the commands on an imitation of native Windows, which has no shell. */
+/** Tests the commands on a system without a shell, such as a minimal container. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
@@ -36,10 +36,10 @@ for (
   ]
 ) {
   const options = line === "1" ? {} : needs("slow");
-  Deno.test(`without a shell, ${line} advises WSL in one line`, options, () => {
+  Deno.test(`without a shell, ${line} says so in one line`, options, () => {
     const { status, stderr } = runWithoutShell(line);
     assert.equal(status, 2, stderr);
-    assertMentions(stderr.trim().split("\n").at(-1) ?? "", "WSL");
+    assertMentions(stderr.trim().split("\n").at(-1) ?? "", "/bin/sh");
     assert.doesNotMatch(stderr, /^\s+at /m);
   });
 }

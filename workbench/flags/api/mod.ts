@@ -15,7 +15,6 @@ export {
   numberOr,
   oneOf,
   optional,
-  quoted,
   ranges,
   someOf,
   text,
@@ -24,3 +23,4 @@ export {
   type Values,
 } from "../flags.ts";
 export { pathArgument } from "../path_argument.ts";
+export { quoted, shell } from "../shell_words.ts";

@@ -6,6 +6,7 @@
  */
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { WSL_ADVICE } from "@glomers/common/platform";
 import { displayPath } from "@glomers/cluster/options";
 import { CAN_TRACE } from "@glomers/cluster/system";
 import { warn } from "@glomers/terminal";
@@ -31,7 +32,7 @@ export async function performWithFallback(
   if (!canTrace) {
     return {
       unusable:
-        `${problem} That requires the tracer, which runs only on x86-64 Linux.`,
+        `${problem} That requires the tracer, which runs only on x86-64 Linux.${WSL_ADVICE}`,
       isUnsupported: true,
     };
   }

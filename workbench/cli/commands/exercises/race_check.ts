@@ -32,6 +32,12 @@ const HINT = "In this run, many handlers overlapped, and threads paused " +
   "change the state between any two of those operations. Make a read and the " +
   "write that depends on it a single step, and likewise a whole transaction.";
 
+const WITHOUT_DETECTOR: Outcome = {
+  status: "passed",
+  reason:
+    "Data races were not checked. To check them, install a C compiler such as gcc, or use WSL 2.",
+};
+
 const INCOMPLETE = undecided("Races between threads were not fully checked");
 
 /** Says which races were sought in a language that has no burst. */
@@ -107,7 +113,7 @@ export class RaceCheck implements AsyncDisposable {
     const { signal } = this.settings;
     if (isModule) await this[Symbol.asyncDispose]();
     inform("\nChecking for races between threads");
-    const { program, warning, hasDetector, burst } =
+    const { program, warning, hasDetector, isExcused, burst } =
       await (this.#early ?? this.#prepare(signal, isModule));
     signal.throwIfAborted();
     if (warning) inform(warning);
@@ -132,7 +138,8 @@ export class RaceCheck implements AsyncDisposable {
       inform("The run was inconclusive. Try again.");
     } else if (status === "failed") inform(`\n${wrap(HINT)}`);
     else inform(wrap(describePass(isSimulated, hasDetector)));
-    return status === "passed" && warning ? INCOMPLETE : outcome;
+    if (status !== "passed" || !warning) return outcome;
+    return isExcused ? WITHOUT_DETECTOR : INCOMPLETE;
   }
 
   async #prepare(signal: AbortSignal, asModule?: boolean): Promise<Prepared> {

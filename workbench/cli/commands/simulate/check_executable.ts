@@ -4,7 +4,11 @@
  * @module
  */
 import { quoted, UsageError } from "@glomers/flags";
-import { hasExecutePermission, JAVASCRIPT_FILE } from "@glomers/cluster/system";
+import {
+  hasExecutePermission,
+  JAVASCRIPT_FILE,
+  READS_SHEBANGS,
+} from "@glomers/cluster/system";
 import { displayPath } from "@glomers/cluster/options";
 import { givenProgram } from "../../given_file.ts";
 
@@ -37,6 +41,11 @@ export function checkExecutable(program: string): void {
     );
   }
   const interpreter = interpreterToAdd(program);
+  if (interpreter !== undefined && !READS_SHEBANGS) {
+    throw new UsageError(
+      `${path} needs this first line: #!/usr/bin/env ${interpreter}`,
+    );
+  }
   const fixes = [
     ...interpreter === undefined ? [] : [
       `perl -0777 -pi -e 's|^|#!/usr/bin/env ${interpreter}\\n|' ${argument}`,

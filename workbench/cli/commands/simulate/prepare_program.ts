@@ -6,6 +6,7 @@
  */
 import { resolve } from "node:path";
 import process from "node:process";
+import { WSL_ADVICE } from "@glomers/common/platform";
 import { UsageError } from "@glomers/flags";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import {
@@ -72,7 +73,7 @@ export function requireTracer(executable: string, advice: string = ""): void {
   if (CAN_TRACE) return;
   throw new UnsupportedError(
     "Executables and scripts can be simulated only on Linux on x86-64, and " +
-      `this machine runs ${process.platform} on ${process.arch}.${advice}`,
+      `this machine runs ${process.platform} on ${process.arch}.${WSL_ADVICE}${advice}`,
   );
 }
 

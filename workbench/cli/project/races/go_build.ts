@@ -8,6 +8,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
+import { EXPECTS_C_COMPILER } from "@glomers/common/platform";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   type RaceProgram,
@@ -59,7 +60,11 @@ export async function buildGoForRaces(
   } catch (error) {
     if (!(error instanceof UnsupportedError)) throw error;
     await build();
-    return { program, warning: `${NO_DETECTOR}\n${error.message}` };
+    return {
+      program,
+      warning: `${NO_DETECTOR}\n${error.message}`,
+      isExcused: !EXPECTS_C_COMPILER,
+    };
   }
 }
 

@@ -233,3 +233,18 @@ Deno.test(
     assert.match(text, /first\.rs.*No race.*Stage 3a passed\./s);
   },
 );
+
+Deno.test(
+  "adoption: the hidden files of Finder and Explorer do not occupy a folder",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({
+      ".DS_Store": "",
+      "Thumbs.db": "",
+      "desktop.ini": "",
+    });
+    const { code, err } = await glomers("new", "python", folder.path);
+    assert.equal(code, 0, err);
+    assert.ok(readdirSync(folder.path).includes("echo.py"));
+  },
+);

@@ -17,7 +17,7 @@ import { type Launcher } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { ExternalServerData } from "./external_server.ts";
 import { ProcessNode, type StderrFile } from "./process_node.ts";
-import { Watchdog } from "./watchdog.ts";
+import { startWatchdog } from "./groups/mod.ts";
 
 /** The destinations of the files that node processes produce. */
 export interface ProcessSettings {
@@ -28,7 +28,7 @@ export interface ProcessSettings {
 }
 
 export class ProcessLauncher implements Launcher, AsyncDisposable {
-  readonly #watchdog = new Watchdog();
+  readonly #watchdog = startWatchdog();
   readonly #logBudget: LogBudget;
   readonly #server: ExternalServerData;
 

@@ -85,3 +85,25 @@ Deno.test({
   assert.ok(0.3 <= after() && after() < 60);
   assert.equal((await runOn(1)).valid, true);
 });
+
+Deno.test(
+  "seeds: the CPU limit does not count a suspension, and still applies after it",
+  needs("slow"),
+  async () => {
+    // The idle process reaches the wall-clock limit, which is ten times as long.
+    const idle = new Deno.Command(Deno.execPath(), {
+      args: ["eval", "setInterval(() => {}, 1000)"],
+    }).spawn();
+    await setTimeout(300);
+    const reached = Promise.withResolvers<number>();
+    afterCpuTime(idle.pid, 0.1, () => reached.resolve(performance.now()));
+    await setTimeout(60);
+    // To its timers, a blocked thread is the same as a suspended one.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+    const resumedAt = performance.now();
+    const reachedAt = await reached.promise;
+    idle.kill();
+    await idle.status;
+    assert.ok(reachedAt - resumedAt > 400, `${reachedAt - resumedAt} ms`);
+  },
+);

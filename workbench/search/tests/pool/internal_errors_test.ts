@@ -4,7 +4,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { InternalError } from "@glomers/common";
 import { SeedPool } from "../../pool/seed_pool.ts";
 import { SeedProcess } from "../../pool/seed_process.ts";
-import { Watchdog } from "@glomers/cluster/system";
+import { startWatchdog } from "@glomers/cluster/system";
 import { folderWith } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
@@ -62,7 +62,7 @@ Deno.test(
 
 Deno.test("internal errors: a worker that cannot start gives no verdict", async () => {
   using folder = folderWith({ "worker.js": 'throw new TypeError("planted");' });
-  await using watchdog = new Watchdog();
+  await using watchdog = startWatchdog();
   const setup = {
     module: `${folder.path}/worker.js`,
     flags: [],

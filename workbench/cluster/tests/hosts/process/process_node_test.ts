@@ -4,7 +4,7 @@ import { type Body } from "@glomers/maelstrom";
 import { Packet } from "../../../network/journal.ts";
 import { ProcessNode } from "../../../hosts/process/process_node.ts";
 import { StoredFile } from "@glomers/store";
-import { Watchdog } from "../../../hosts/process/watchdog.ts";
+import { startWatchdog } from "../../../hosts/process/groups/mod.ts";
 import { until } from "@glomers/test-support/system";
 import {
   assertMentions,
@@ -30,7 +30,7 @@ async function withNode(
   const logFile = await Deno.makeTempFile();
   const log = new StoredFile(logFile, assert.fail);
   const events = new Events();
-  await using watchdog = new Watchdog();
+  await using watchdog = startWatchdog();
   const options = { bin, args: [kind], log, logStderr: false, watchdog };
   const node = new ProcessNode("n0", options, {
     sent: (_src, _dest, body) => events.add(body),

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { needs, triedOf } from "@glomers/test-support";
-import { signalGroup, Watchdog } from "../../../hosts/process/watchdog.ts";
+import {
+  signalGroup,
+  startWatchdog,
+} from "../../../hosts/process/groups/posix.ts";
 import {
   childrenOf,
   isAlive,
@@ -144,7 +147,7 @@ Deno.test(
     const [kept, forgotten] = [sleep(), sleep()];
     try {
       {
-        await using watchdog = new Watchdog();
+        await using watchdog = startWatchdog();
         for (const { pid } of [forgotten, kept]) watchdog.watch(pid);
         watchdog.forget(forgotten.pid);
       }
