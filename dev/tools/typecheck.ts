@@ -8,12 +8,13 @@
  * @module
  */
 import { spawnSync } from "node:child_process";
-import { globSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { cpSync, existsSync, globSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type DenoGraph, runDeno } from "@glomers/bundles";
 import { arch, platform } from "node:process";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { IS_WINDOWS, withExe, withSlashes } from "@glomers/common/platform";
 import config from "../../deno.json" with { type: "json" };
 
 // These are not in `deno.json`, so that users of the tools never download them.
@@ -61,10 +62,12 @@ const graphOf = (...args: string[]): DenoGraph =>
 /** Links the project's files and the packages of the graphs into a folder. */
 function linkInto(folder: string, graphs: readonly DenoGraph[]): void {
   const targets = new Map<string, string>();
-  for (const { name } of Deno.readDirSync(".")) {
-    if (name !== "node_modules") targets.set(name, resolve(name));
-  }
   for (const { modules, npmPackages } of graphs) {
+    for (const { specifier } of modules) {
+      if (!specifier.startsWith(pathToFileURL("./").href)) continue;
+      const [name] = relative(".", fileURLToPath(specifier)).split(sep);
+      targets.set(name, resolve(name));
+    }
     // Of several versions of a package, the one that we import comes last.
     const imported = modules.flatMap(({ npmPackage }) => npmPackage ?? []);
     for (const id of [...Object.keys(npmPackages), ...imported]) {
@@ -74,8 +77,15 @@ function linkInto(folder: string, graphs: readonly DenoGraph[]): void {
   }
   for (const [path, target] of targets) {
     Deno.mkdirSync(dirname(join(folder, path)), { recursive: true });
-    Deno.symlinkSync(target, join(folder, path));
+    link(target, join(folder, path));
   }
+}
+
+/** Creates a link, or a copy on Windows, where a link requires privileges. */
+function link(target: string, path: string): void {
+  if (!IS_WINDOWS) return Deno.symlinkSync(target, path);
+  if (!existsSync(target)) return; // It is a package for another system.
+  cpSync(target, path, { recursive: true });
 }
 
 /** Returns the imports that an import map or `@ts-types` redirects. */
@@ -86,7 +96,9 @@ function pathsOf({ modules }: DenoGraph): Record<string, string[]> {
     const url = type?.specifier;
     if (url === undefined || /^(\.|file:|node:)/.test(specifier)) continue;
     if (url.startsWith("file:")) {
-      paths[specifier] = [`./${relative(".", fileURLToPath(url))}`];
+      paths[specifier] = [
+        `./${withSlashes(relative(".", fileURLToPath(url)))}`,
+      ];
     } else {
       const name = url.replace(/^npm:\/?(.[^@]*)@[^/]*/, "$1");
       if (name === specifier) continue;
@@ -106,7 +118,7 @@ function check(files: readonly string[], folder: string): boolean {
   const graph = graphOf(
     ...LOCK_FLAGS,
     "--config=deno.json",
-    write("all_sources.ts", imports.join("\n")),
+    pathToFileURL(write("all_sources.ts", imports.join("\n"))).href,
   );
   linkInto(folder, [graph, graphOf("--no-config", NODE_TYPES)]);
   const globals = write(
@@ -142,7 +154,8 @@ function check(files: readonly string[], folder: string): boolean {
 function compile(compiler: string, project: string): boolean {
   // Several threads would each check the shared types again.
   const flags = ["--project", project, "--singleThreaded"];
-  const { status, error } = spawnSync(join(compiler, "lib/tsc"), flags, {
+  const executable = withExe(join(compiler, "lib/tsc"));
+  const { status, error } = spawnSync(executable, flags, {
     cwd: dirname(project),
     env: { ...Deno.env.toObject(), GOGC: "400" },
     stdio: "inherit",
@@ -151,7 +164,9 @@ function compile(compiler: string, project: string): boolean {
   return status === 0;
 }
 
-const sources = globSync(SOURCES).filter((file) => file !== EXCLUDED);
+const sources = globSync(SOURCES).map(withSlashes).filter((file) =>
+  file !== EXCLUDED
+);
 const folder = Deno.makeTempDirSync({ prefix: "glomers-types-" });
 try {
   if (!check(sources, folder)) Deno.exitCode = 1;

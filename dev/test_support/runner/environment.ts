@@ -23,6 +23,9 @@ const INHERITED: readonly RegExp[] = [
   /^(PATH|LD_LIBRARY_PATH|HOME|USER|TMPDIR|\w+_HOME|\w+_ROOT)$/,
   /^(DENO|RUSTUP|ASDF|MISE|NIX)_/,
   /^GO(ROOT|PATH|(MOD)?CACHE|TOOLCHAIN)$/,
+  // The same on Windows, where names ignore case, and what its programs require
+  /^(Path|PATHEXT|ComSpec|SystemRoot|SystemDrive|windir)$/i,
+  /^(USERPROFILE|(LOCAL)?APPDATA|TE?MP)$/,
   // Access to package registries
   /PROXY$|^npm_config_(registry|cache)$|^SSL_CERT_|^NODE_EXTRA_CA_CERTS$/i,
 ];

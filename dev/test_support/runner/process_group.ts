@@ -1,12 +1,14 @@
 /**
  * Runs Deno in a process group of its own, and leaves no member running.
- * `deno test` does not end the processes that its tests have started.
+ * `deno test` does not end the processes that its tests have started, except on
+ * Windows, where Deno's children end with it.
  *
  * @module
  */
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { IS_WINDOWS } from "@glomers/common/platform";
 import { childrenOf } from "../system/processes.ts";
 
 /** The time that processes get to clean up before they are killed, in ms. */
@@ -41,7 +43,7 @@ export async function runInGroup(
     stdin: "null",
     stdout: "piped",
     stderr: "piped",
-    detached: true,
+    detached: !IS_WINDOWS,
   }).spawn();
   const aborted = new Promise((resolve) => {
     signal.addEventListener("abort", resolve);
@@ -51,6 +53,7 @@ export async function runInGroup(
   });
   const stopWhenDue = async (): Promise<void> => {
     await Promise.race([child.status, aborted, expired]);
+    if (IS_WINDOWS) return child[Symbol.asyncDispose]();
     if (deadline?.aborted) await interrupt(child);
     await stopGroup(child.pid);
   };

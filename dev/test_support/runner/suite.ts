@@ -15,6 +15,8 @@ import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
 import { explainIgnored, UNMET_FILE_VARIABLE } from "./ignored.ts";
 import { RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
+import { IS_WINDOWS, RUN_SCRIPT } from "@glomers/common/platform";
+import { shell } from "@glomers/flags/shell";
 
 const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
 
@@ -28,7 +30,9 @@ const OWN_FORMAT =
 /** The flags with which `deno test` waits for the user, without a deadline. */
 const INTERACTIVE = /^--(watch|inspect)/;
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
+const SIGNALS: readonly Deno.Signal[] = IS_WINDOWS
+  ? ["SIGINT", "SIGBREAK"]
+  : ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"];
 const INTERRUPTED = "The run was interrupted.";
 
 /**
@@ -132,7 +136,7 @@ async function runChecks(
     if (success) continue;
     lines.push(
       "This check failed, so any remaining tests were not run.",
-      `Rerun: ./run.sh deno ${args.join(" ")}`,
+      `Rerun: ${shell.command(RUN_SCRIPT)} deno ${args.join(" ")}`,
     );
     stop.abort(lines.join("\n"));
   }

@@ -6,6 +6,7 @@
  */
 import { pathToFileURL } from "node:url";
 import { RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
+import { withSlashes } from "@glomers/common/platform";
 
 /**
  * The number of files per thread. Each thread spends seconds on loading and
@@ -29,7 +30,7 @@ function kindOf(path: string): keyof typeof SHARE {
  * The checkers' short groups come last, so that all cores are busy until the end.
  */
 export function groupByThread(paths: readonly string[]): string[][] {
-  const byKind = Object.groupBy(paths.toSorted(), kindOf);
+  const byKind = Object.groupBy(paths.map(withSlashes).toSorted(), kindOf);
   return (["pages", "commands", "others", "checkers"] as const)
     .flatMap((kind) => chunks(byKind[kind] ?? [], SHARE[kind]));
 }

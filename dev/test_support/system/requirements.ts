@@ -7,6 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readVariable, RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
+import { PYTHON } from "@glomers/common/platform";
 import { onPath } from "./on_path.ts";
 import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
@@ -51,8 +52,8 @@ const PROBES = {
   java: () => succeeds("java -version") && onPath("javac") !== undefined,
   node: () => succeeds("node --version"),
   npm: () => succeeds("npm --version"),
-  python3: () => succeeds("python3 --version"),
-  "python3.11": () => succeeds("python3 -", "from asyncio import TaskGroup"),
+  python3: () => succeeds(`${PYTHON} --version`),
+  "python3.11": () => succeeds(`${PYTHON} -`, "from asyncio import TaskGroup"),
   rustc: () => succeeds("rustc --version"),
   unzip: () => onPath("unzip") !== undefined,
   zsh: () => onPath("zsh") !== undefined,
