@@ -73,6 +73,12 @@ class FakeSystem {
     };
   }
 
+  #rename(from: string, to: string): void {
+    this.record("rename", from);
+    this.files.set(to, this.#find(from));
+    this.files.delete(from);
+  }
+
   readonly deno = {
     openSync: this.#open.bind(this),
     create: delayed((path: string) => {
@@ -83,11 +89,8 @@ class FakeSystem {
       this.record("read", path);
       return encode(this.#find(path).text);
     }),
-    rename: delayed((from: string, to: string) => {
-      this.record("rename", from);
-      this.files.set(to, this.#find(from));
-      this.files.delete(from);
-    }),
+    rename: delayed(this.#rename.bind(this)),
+    renameSync: this.#rename.bind(this),
     statSync: (path: string) => {
       this.#find(path);
       return { isDirectory: this.folders.has(path) };
@@ -145,10 +148,13 @@ function stub(target: object, values: object): () => void {
   return () => Object.assign(target, Object.fromEntries(originals));
 }
 
-async function withSystem(test: (system: FakeSystem) => unknown) {
+async function withSystem(
+  test: (system: FakeSystem) => unknown,
+  os: typeof Deno.build.os = "linux",
+) {
   const system = new FakeSystem();
   const stubs = [
-    stub(Deno, system.deno),
+    stub(Deno, { ...system.deno, build: { ...Deno.build, os } }),
     stub(Atomics, { wait: system.wait }),
     stub(globalThis, { Worker: inlineWorker(system) }),
   ];
@@ -212,6 +218,25 @@ Deno.test("file disk: a replacement syncs the content before the rename and the 
       "close data/n0/log",
     ]);
   }));
+
+Deno.test("file disk: on Windows, no folder is synced, and a file is closed before it is replaced", () =>
+  withSystem(async (system) => {
+    const disk = open();
+    disk.append("log", encode("a"));
+    await disk.replace("log", encode("b"));
+    assert.deepEqual(system.takeCalls(), [
+      "mkdir data/n0",
+      "lock data/n0/lock",
+      "write data/n0/log",
+      "write data/n0/log.new",
+      "sync data/n0/log.new",
+      "close data/n0/log.new",
+      "close data/n0/log",
+      "rename data/n0/log.new",
+    ]);
+    disk.append("log", encode("c"));
+    assert.equal(decode(await disk.read("log")), "bc");
+  }, "windows"));
 
 Deno.test("file disk: a failure names the file, the action and the cause", () =>
   withSystem(async ({ errors }) => {
