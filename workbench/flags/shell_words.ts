@@ -89,3 +89,14 @@ export const shell: Shell = IS_WINDOWS ? WINDOWS_SHELLS : POSIX_SHELL;
 /** Joins words into a command line, with quotes where a shell needs them. */
 export const quoted = (words: readonly string[]): string =>
   words.map(shell.argument).join(" ");
+
+/** Matches a word that {@linkcode quoted} has formatted on any system. */
+const WORD = /(?:'[^']*'|"[^"]*"|\\'|[^'" ])+/g;
+
+/** Splits the output of {@linkcode quoted} on any system into the original words. */
+export const unquoted = (line: string): string[] =>
+  (line.match(WORD) ?? []).map((word) =>
+    word.startsWith('"')
+      ? WINDOWS_SHELLS.restore(word.slice(1, -1))
+      : word.replaceAll(/'([^']*)'|\\(')/g, "$1$2")
+  );

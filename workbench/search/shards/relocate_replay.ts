@@ -11,6 +11,7 @@ import { relative, resolve } from "node:path";
 import process from "node:process";
 import { pathArgument, quoted } from "@glomers/flags";
 import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
+import { unquoted } from "@glomers/flags/shell";
 import { digestOf, type InputPath, type Origin } from "./origin.ts";
 
 /**
@@ -19,7 +20,7 @@ import { digestOf, type InputPath, type Origin } from "./origin.ts";
  * accepts any label, because the wording differs between releases.
  */
 const REPLAY =
-  /(?<=^\S[^:\n]*: +)\S.*? simulate (?=-)((?:'[^']*'|\\'|[^'\n])*)/m;
+  /(?<=^\S[^:\n]*: +)\S.*? simulate (?=-)((?:'[^']*'|"[^"\n]*"|\\'|[^'\n])*)/m;
 
 /**
  * Rewrites the replay command in the description of a failed seed.
@@ -36,7 +37,7 @@ export function relocateReplay(
   return description.replace(
     REPLAY,
     (command: string, args: string) => {
-      const words = [...flags, ...unquote(args)];
+      const words = [...flags, ...unquoted(args)];
       return relocate(
         command.slice(0, -args.length) + quoted(words),
         words,
@@ -97,10 +98,4 @@ function isCopyOf({ digest }: InputPath, path: string): boolean {
 function replaceInList(argument: string, from: string, to: string): string {
   if (argument === from) return to;
   return argument.split(",").map((item) => item === from ? to : item).join();
-}
-
-/** Splits the output of {@linkcode quoted} into the original words. */
-function unquote(line: string): string[] {
-  const words = line.match(/(?:'[^']*'|\\'|[^' ])+/g) ?? [];
-  return words.map((word) => word.replaceAll(/'([^']*)'|\\(')/g, "$1$2"));
 }

@@ -18,6 +18,8 @@ import { inOrder, type SeedJob, type Verdict } from "@glomers/search";
 import { relocateReplay } from "@glomers/search/shards";
 import { captured, rejection } from "@glomers/test-support/system";
 import { assertMentions, needs } from "@glomers/test-support";
+import { quoted } from "@glomers/flags";
+import { POSIX_SHELL, WINDOWS_SHELLS } from "@glomers/flags/shell";
 
 const failure = (hash: string): Verdict => ({
   valid: false,
@@ -140,8 +142,19 @@ Deno.test("traced verdicts: simulate --bin is suggested only where it works", ()
   assert.doesNotMatch(suggestAlternatives(options, false), /simulate .*--bin/);
 });
 
+Deno.test("traced verdicts: merge reads a replay that was printed on any system", () => {
+  const words = ["--bin", Deno.execPath(), "--seed", `it's "a & b"`, "--", ""];
+  for (const { argument } of [POSIX_SHELL, WINDOWS_SHELLS]) {
+    const printed = `replay it:  x simulate ${words.map(argument).join(" ")}`;
+    const relocated = relocateReplay(printed, undefined);
+    assert.ok(relocated.endsWith(` simulate ${quoted(words)}`), relocated);
+  }
+});
+
 Deno.test("traced verdicts: merge keeps the arguments of a replay with --bin", () => {
-  const args = "-w echo --bin /bin/sh --seed a/1 -- --program x";
+  const args = `-w echo --bin ${
+    quoted([Deno.execPath()])
+  } --seed a/1 -- --program x`;
   const relocated = relocateReplay(`replay it:  x simulate ${args}`, undefined);
   assert.ok(relocated.endsWith(` simulate ${args}`), relocated);
 });
