@@ -24,6 +24,7 @@ import {
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
 import { startsGlomers } from "../../dispatch/invocation.ts";
 import { warn } from "@glomers/terminal";
+import { withSlashes } from "@glomers/common/platform";
 import { repeatedProgramNotes } from "../../idle_flags.ts";
 import { givenFile, givenProgram } from "../../given_file.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
@@ -187,7 +188,7 @@ export function parse(
 /** @throws {UsageError} if Maelstrom is not found */
 function findMaelstrom(name: string): string {
   const inFolder = join(name, "maelstrom");
-  const candidates = name.includes("/")
+  const candidates = withSlashes(name).includes("/")
     ? [givenFile(isFile(inFolder) ? inFolder : name)]
     : findOnPath(name);
   const found = candidates.find((file) => !startsGlomers(file));
