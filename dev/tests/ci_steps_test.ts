@@ -51,16 +51,20 @@ for (
   );
 }
 
-Deno.test("CI: a run without tests fails", () => {
+Deno.test("CI: a run without tests fails", needs("unix"), () => {
   assert.equal(summarize("true").status, 1);
 });
 
-Deno.test("CI: the summary repeats the first of many errors", () => {
-  const { lines } = summarize("echo first >&2; seq 500; exit 1");
-  assert.ok(lines.includes("first"));
-});
+Deno.test(
+  "CI: the summary repeats the first of many errors",
+  needs("unix"),
+  () => {
+    const { lines } = summarize("echo first >&2; seq 500; exit 1");
+    assert.ok(lines.includes("first"));
+  },
+);
 
-Deno.test("CI: the summary has the times of each step", () => {
+Deno.test("CI: the summary has the times of each step", needs("unix"), () => {
   assert.match(
     summarize("true").lines[0],
     /^\d+ s wall +\d+ s CPU +\d+ s idle +sh -c true$/,
@@ -93,24 +97,28 @@ Deno.test("CI: the script and GitHub's workflow both run every job", () => {
   assert.deepEqual(/ job: \[(.*)\]/.exec(workflow)?.[1].split(", "), jobs);
 });
 
-Deno.test("CI: a failed installation prints its error and is tried again", () => {
-  for (const [failures, code] of [[0, 0], [2, 0], [3, 1]]) {
-    using folder = folderWith({
-      sleep: "#!/bin/sh",
-      micromamba: `#!/bin/sh
+Deno.test(
+  "CI: a failed installation prints its error and is tried again",
+  needs("unix"),
+  () => {
+    for (const [failures, code] of [[0, 0], [2, 0], [3, 1]]) {
+      using folder = folderWith({
+        sleep: "#!/bin/sh",
+        micromamba: `#!/bin/sh
         echo >>"$0.attempts"
         [ "$(wc -l <"$0.attempts")" -le ${failures} ] || exit 0
         case $* in *--quiet*) ;; *) echo "HTTP 503" >&2 ;; esac
         exit 1`,
-    });
-    const { status, stderr } = spawnSync(INSTALL_CONDA, [
-      `${folder.path}/conda`,
-      "ruff",
-    ], {
-      encoding: "utf8",
-      env: { PATH: `${folder.path}:${Deno.env.get("PATH")}` },
-    });
-    assert.equal(status, code, stderr);
-    assert.equal(stderr.match(/HTTP 503/g)?.length ?? 0, failures);
-  }
-});
+      });
+      const { status, stderr } = spawnSync(INSTALL_CONDA, [
+        `${folder.path}/conda`,
+        "ruff",
+      ], {
+        encoding: "utf8",
+        env: { PATH: `${folder.path}:${Deno.env.get("PATH")}` },
+      });
+      assert.equal(status, code, stderr);
+      assert.equal(stderr.match(/HTTP 503/g)?.length ?? 0, failures);
+    }
+  },
+);

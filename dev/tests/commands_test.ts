@@ -17,7 +17,7 @@ import {
 } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { glomers, normalized } from "@glomers/test-support/system";
-import { assertSnapshot, needs } from "@glomers/test-support";
+import { assertSnapshot, needs, withPosixPaths } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore simulat
@@ -167,7 +167,7 @@ Deno.test("commands: help --all lists every command, and ends with the help of t
   const challenge = await glomers("3b", "--help");
   assert.deepEqual([all.code, challenge.code], [0, 0]);
   for (const { name } of [...userCommands, ...maintainerCommands]) {
-    assert.match(all.out, new RegExp(`run\\.sh ${name} `));
+    assert.match(withPosixPaths(all.out), new RegExp(`run\\.sh ${name} `));
   }
   assert.match(challenge.out, /--full\b/);
   for (const id of ["1 ", "2 ", "3a", "3d 3e", "4 ", "5c", "6c", "7a", "7b"]) {

@@ -29,6 +29,7 @@ import {
   workloads,
 } from "@glomers/maelstrom";
 import { fileURLToPath } from "node:url";
+import { basename } from "node:path";
 import { parseLadderOptions } from "../tools/ladder.ts";
 import { parseLimitsOptions } from "../tools/limits.ts";
 import { parseMutantsOptions } from "../tools/mutants.ts";
@@ -139,7 +140,7 @@ Deno.test("docs: the services behave as the protocol page describes", () => {
 Deno.test("docs: the generated lists of flags and workloads are up to date", async () => {
   const found = await pagesWithParts(fileURLToPath(root));
   assert.deepEqual(
-    found.map(({ path }) => path.split("/").at(-1)),
+    found.map(({ path }) => basename(path)),
     [
       "findings.md",
       "flags.md",

@@ -339,117 +339,145 @@ async function copyOfProject(machine: Machine): Promise<string> {
   return join(project, "run.sh");
 }
 
-Deno.test("run.sh: Deno is installed from npm once if it is missing or old, even without HOME", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    await machine.script(
-      "bin/npm",
-      `#!/bin/sh
+Deno.test(
+  "run.sh: Deno is installed from npm once if it is missing or old, even without HOME",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      await machine.script(
+        "bin/npm",
+        `#!/bin/sh
 for last; do :; done
 echo "$last" >>${machine.folder}/fetched
 mkdir -p node_modules/@deno/any
 ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
 `,
-    );
-    for (const message of [/Fetching Deno/, /^$/]) {
-      const { code, out, err } = await output(
-        command(machine, run, ["1", "2"]),
       );
-      assert.equal(code, 0, err);
-      assert.match(err, message);
-      // Shebang lines must find the installed Deno too.
-      assert.match(out, new RegExp(`^1,2 deno ${Deno.version.deno} `));
-    }
-    const fetched = await Deno.readTextFile(join(machine.folder, "fetched"));
-    assert.match(fetched, /^deno@\d+\.\d+\.\d+\n$/);
-    const left = [...Deno.readDirSync(join(machine.folder, "project/.deno"))];
-    assert.ok(!left.some(({ name }) => name.startsWith("install")));
-  }));
+      for (const message of [/Fetching Deno/, /^$/]) {
+        const { code, out, err } = await output(
+          command(machine, run, ["1", "2"]),
+        );
+        assert.equal(code, 0, err);
+        assert.match(err, message);
+        // Shebang lines must find the installed Deno too.
+        assert.match(out, new RegExp(`^1,2 deno ${Deno.version.deno} `));
+      }
+      const fetched = await Deno.readTextFile(join(machine.folder, "fetched"));
+      assert.match(fetched, /^deno@\d+\.\d+\.\d+\n$/);
+      const left = [...Deno.readDirSync(join(machine.folder, "project/.deno"))];
+      assert.ok(!left.some(({ name }) => name.startsWith("install")));
+    }),
+);
 
-Deno.test("run.sh: every command gets the installed Deno and the path of the script", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    const project = join(machine.folder, "project");
-    await Deno.mkdir(join(project, ".deno/bin"), { recursive: true });
-    await Deno.symlink(Deno.execPath(), join(project, ".deno/bin/deno"));
-    const say = `console.log(Deno.args.join(" "), Deno.env.get("RUN_SH"));`;
-    await Deno.writeTextFile(join(project, "glomers.ts"), say);
-    for (const task of ["soak", "test", "workbench"]) {
-      const { code, out, err } = await output(
-        command(machine, run, [task, "--flag", "a b"]),
-      );
-      assert.equal(code, 0, err);
-      assert.equal(
-        out,
-        `${task} --flag a b ${run}\n`,
-      );
-    }
-  }));
+Deno.test(
+  "run.sh: every command gets the installed Deno and the path of the script",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      const project = join(machine.folder, "project");
+      await Deno.mkdir(join(project, ".deno/bin"), { recursive: true });
+      await Deno.symlink(Deno.execPath(), join(project, ".deno/bin/deno"));
+      const say = `console.log(Deno.args.join(" "), Deno.env.get("RUN_SH"));`;
+      await Deno.writeTextFile(join(project, "glomers.ts"), say);
+      for (const task of ["soak", "test", "workbench"]) {
+        const { code, out, err } = await output(
+          command(machine, run, [task, "--flag", "a b"]),
+        );
+        assert.equal(code, 0, err);
+        assert.equal(
+          out,
+          `${task} --flag a b ${run}\n`,
+        );
+      }
+    }),
+);
 
-Deno.test("run.sh: without an npm for this system, Deno's installer provides the pinned version", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    for (
-      const tool of ["dirname", "env", "ln", "mkdir", "mv", "rm", "sed", "sh"]
-    ) {
-      const path = SYSTEM.split(":").map((folder) => join(folder, tool))
-        .find(existsSync);
-      assert.ok(path, tool);
-      await Deno.symlink(path, join(machine.folder, "bin", tool));
-    }
-    const env = { PATH: join(machine.folder, "bin") };
-    // WSL has the npm of Windows on its PATH.
-    await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
-    await machine.script("bin/node.exe", "");
-    await machine.script("bin/curl", "#!/bin/sh\nexit 6\n");
-    const offline = await output(command(machine, run, ["1"], env));
-    assert.equal(offline.code, 2);
-    assert.match(offline.err, /installer did not succeed/);
+Deno.test(
+  "run.sh: without an npm for this system, Deno's installer provides the pinned version",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      for (
+        const tool of ["dirname", "env", "ln", "mkdir", "mv", "rm", "sed", "sh"]
+      ) {
+        const path = SYSTEM.split(":").map((folder) => join(folder, tool))
+          .find(existsSync);
+        assert.ok(path, tool);
+        await Deno.symlink(path, join(machine.folder, "bin", tool));
+      }
+      const env = { PATH: join(machine.folder, "bin") };
+      // WSL has the npm of Windows on its PATH.
+      await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
+      await machine.script("bin/node.exe", "");
+      await machine.script("bin/curl", "#!/bin/sh\nexit 6\n");
+      const offline = await output(command(machine, run, ["1"], env));
+      assert.equal(offline.code, 2);
+      assert.match(offline.err, /installer did not succeed/);
 
-    await machine.script(
-      "bin/curl",
-      `#!/bin/sh
+      await machine.script(
+        "bin/curl",
+        `#!/bin/sh
 echo 'mkdir -p $DENO_INSTALL/bin; echo "$@" >${machine.folder}/asked'
 echo 'ln -s "${Deno.execPath()}" $DENO_INSTALL/bin/deno'
 `,
-    );
-    const { code, out, err } = await output(command(machine, run, ["1"], env));
-    assert.equal(code, 0, err);
-    assert.match(out, new RegExp(`^1 deno ${Deno.version.deno} `));
-    const asked = await Deno.readTextFile(join(machine.folder, "asked"));
-    assert.match(asked, /^v\d+\.\d+\.\d+\n$/);
-  }));
+      );
+      const { code, out, err } = await output(
+        command(machine, run, ["1"], env),
+      );
+      assert.equal(code, 0, err);
+      assert.match(out, new RegExp(`^1 deno ${Deno.version.deno} `));
+      const asked = await Deno.readTextFile(join(machine.folder, "asked"));
+      assert.match(asked, /^v\d+\.\d+\.\d+\n$/);
+    }),
+);
 
-Deno.test("run.sh: a failed download stops the script and leaves no partial files", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    await machine.script("bin/npm", "#!/bin/sh\necho no network >&2\nexit 1\n");
-    const { code, err } = await output(command(machine, run, ["1"]));
-    assert.equal(code, 2);
-    assert.match(err, /no network/);
-    const left = [...Deno.readDirSync(join(machine.folder, "project/.deno"))];
-    assert.ok(!left.some(({ name }) => name.startsWith("install")));
-  }));
+Deno.test(
+  "run.sh: a failed download stops the script and leaves no partial files",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      await machine.script(
+        "bin/npm",
+        "#!/bin/sh\necho no network >&2\nexit 1\n",
+      );
+      const { code, err } = await output(command(machine, run, ["1"]));
+      assert.equal(code, 2);
+      assert.match(err, /no network/);
+      const left = [...Deno.readDirSync(join(machine.folder, "project/.deno"))];
+      assert.ok(!left.some(({ name }) => name.startsWith("install")));
+    }),
+);
 
-Deno.test("run.sh: an unsupported platform gets a clear error", () =>
-  withMachine(async (machine) => {
-    const run = await copyOfProject(machine);
-    await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
-    const none = await output(command(machine, run, ["1"]));
-    assert.equal(none.code, 2);
-    assert.match(none.err, /\nnpm has no Deno for this machine: install .*\n$/);
+Deno.test(
+  "run.sh: an unsupported platform gets a clear error",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const run = await copyOfProject(machine);
+      await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
+      const none = await output(command(machine, run, ["1"]));
+      assert.equal(none.code, 2);
+      assert.match(
+        none.err,
+        /\nnpm has no Deno for this machine: install .*\n$/,
+      );
 
-    await machine.script(
-      "bin/ldd",
-      "#!/bin/sh\necho 'musl libc (x86_64)' >&2\nexit 1\n",
-    );
-    const musl = await output(command(machine, run, ["1"]));
-    assert.equal(musl.code, 2);
-    assert.match(
-      musl.err,
-      /^Cannot download Deno .* musl.* apk add deno.*\n$/,
-    );
-  }));
+      await machine.script(
+        "bin/ldd",
+        "#!/bin/sh\necho 'musl libc (x86_64)' >&2\nexit 1\n",
+      );
+      const musl = await output(command(machine, run, ["1"]));
+      assert.equal(musl.code, 2);
+      assert.match(
+        musl.err,
+        /^Cannot download Deno .* musl.* apk add deno.*\n$/,
+      );
+    }),
+);
 
 Deno.test(
   "run.sh: Deno is installed elsewhere if the clone is not writable",
@@ -511,20 +539,24 @@ Deno.test(
     }),
 );
 
-Deno.test("run.sh: the script works through a symlink", () =>
-  withMachine(async (machine) => {
-    await copyOfProject(machine);
-    await machine.script(
-      "bin/deno",
-      `#!/bin/sh\nexec "${Deno.execPath()}" "$@"\n`,
-    );
-    await Deno.symlink("../project/run.sh", join(machine.folder, "bin/near"));
-    const gg = join(machine.folder, "bin/gg");
-    await Deno.symlink(join(machine.folder, "bin/near"), gg);
-    const { code, out, err } = await output(command(machine, gg, ["1"]));
-    assert.equal(code, 0, err);
-    assert.match(out, /^1 deno /);
-  }));
+Deno.test(
+  "run.sh: the script works through a symlink",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      await copyOfProject(machine);
+      await machine.script(
+        "bin/deno",
+        `#!/bin/sh\nexec "${Deno.execPath()}" "$@"\n`,
+      );
+      await Deno.symlink("../project/run.sh", join(machine.folder, "bin/near"));
+      const gg = join(machine.folder, "bin/gg");
+      await Deno.symlink(join(machine.folder, "bin/near"), gg);
+      const { code, out, err } = await output(command(machine, gg, ["1"]));
+      assert.equal(code, 0, err);
+      assert.match(out, /^1 deno /);
+    }),
+);
 
 Deno.test(
   "run.sh: a clone with CRLF conversion starts, and so do its solutions",
@@ -562,18 +594,22 @@ Deno.test(
     }),
 );
 
-Deno.test("echo.ts: the shebang starts the node, which exits when stdin closes", () =>
-  withMachine(async (machine) => {
-    const init =
-      '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,' +
-      '"node_id":"n0","node_ids":["n0"]}}';
-    const line = `echo '${init}' | "${join(ROOT, "echo.ts")}"`;
-    const shell = command(machine, "/bin/sh", ["-c", line]);
-    const { code, out, err } = await output(shell);
-    assert.equal(code, 0, err);
-    assert.deepEqual(JSON.parse(out), {
-      src: "n0",
-      dest: "c0",
-      body: { type: "init_ok", in_reply_to: 1 },
-    });
-  }));
+Deno.test(
+  "echo.ts: the shebang starts the node, which exits when stdin closes",
+  needs("unix"),
+  () =>
+    withMachine(async (machine) => {
+      const init =
+        '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,' +
+        '"node_id":"n0","node_ids":["n0"]}}';
+      const line = `echo '${init}' | "${join(ROOT, "echo.ts")}"`;
+      const shell = command(machine, "/bin/sh", ["-c", line]);
+      const { code, out, err } = await output(shell);
+      assert.equal(code, 0, err);
+      assert.deepEqual(JSON.parse(out), {
+        src: "n0",
+        dest: "c0",
+        body: { type: "init_ok", in_reply_to: 1 },
+      });
+    }),
+);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ErrorCode } from "@glomers/maelstrom";
 import { linesOf } from "@glomers/common";
-import { folderWith } from "@glomers/test-support/system";
+import { folderWith, scriptCommand } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -31,7 +31,7 @@ class Processes implements AsyncDisposable {
 
   constructor(script: string, folder: string) {
     this.#children = new Map(this.#ids.map((id) => {
-      const child = new Deno.Command(`${root}${script}`, {
+      const child = scriptCommand(`${root}${script}`, {
         args: ["--data-dir", "data"],
         cwd: folder,
         stdin: "piped",

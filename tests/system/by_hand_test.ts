@@ -1,8 +1,8 @@
 /** Tests the solutions as people start them in a terminal. */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { assertMentions, needs } from "@glomers/test-support";
+import { scriptCommand } from "@glomers/test-support/system";
 
 Deno.test(
   "--help prints a script's flags and their defaults",
@@ -12,11 +12,18 @@ Deno.test(
       new URL("../../broadcast.ts", import.meta.url),
     );
     for (const args of [["--help"], ["--durable", "-h"]]) {
-      const { status, stdout, stderr } = spawnSync(script, args, {
-        encoding: "utf8",
-      });
-      assert.deepEqual([status, stderr], [0, ""]);
-      assertMentions(stdout, "--max-wait", 115, "--fan-out", 24, "--durable");
+      const { code, stdout, stderr } = scriptCommand(script, { args })
+        .outputSync();
+      const decoder = new TextDecoder();
+      assert.deepEqual([code, decoder.decode(stderr)], [0, ""]);
+      assertMentions(
+        decoder.decode(stdout),
+        "--max-wait",
+        115,
+        "--fan-out",
+        24,
+        "--durable",
+      );
     }
   },
 );

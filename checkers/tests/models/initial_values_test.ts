@@ -6,6 +6,7 @@ import { anomalyTypes } from "../../result.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { sized } from "@glomers/test-support";
+import { quoted } from "@glomers/flags";
 
 /** The operations of a model on one key. */
 interface Client {
@@ -81,7 +82,10 @@ for (const [model, { read, write }] of Object.entries(registers)) {
 
   Deno.test(`initial values: ${model} can start as the string "any"`, () => {
     const events = [read("a", "any")];
-    assert.equal(requestedFlag(resultOf(model, events)), `--initial '"any"'`);
+    assert.equal(
+      requestedFlag(resultOf(model, events)),
+      quoted(["--initial", '"any"']),
+    );
     const literal = initial.read('"any"', "initial", undefined);
     assert.deepEqual(literal, { literal: "any" });
     assert.equal(resultOf(model, events, literal).valid, true);
@@ -184,7 +188,10 @@ Deno.test("initial values: transactions must agree on the initial values of regi
   assert.equal(requestedFlag(verdict(mixed)), "--initial any");
   assert.equal(verdict(mixed, "any").valid, true);
   assert.equal(verdict(mixed, 0).valid, false);
-  assert.equal(requestedFlag(verdict([read("a", "")])), `--initial '""'`);
+  assert.equal(
+    requestedFlag(verdict([read("a", "")])),
+    quoted(["--initial", '""']),
+  );
   assert.equal(verdict([read("a", "")], "").valid, true);
   assert.equal(verdict([read("a", 0), read("a", null)]).valid, false);
   assert.equal(verdict([read("a", 7)]).valid, false);

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { check, HistoryError } from "../../mod.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
+import { IS_WINDOWS } from "@glomers/common/platform";
 
 const wording = loadWording(import.meta.url);
 
@@ -473,7 +474,12 @@ for (const [about, model, events, valid, expected] of cases) {
   Deno.test(`operations: ${about}, checked as ${model}: ${valid}`, async (t) => {
     const found = outcomeOf(model, ...events);
     assert.equal(found.valid, valid, found.text);
-    if (expected !== undefined) await wording.assert(t, found.text);
+    // The shells of Windows take double quotes.
+    const text = found.text.replaceAll(
+      /--map "(\S+)"/g,
+      (all, rule) => IS_WINDOWS ? `--map '${rule}'` : all,
+    );
+    if (expected !== undefined) await wording.assert(t, text);
     if (typeof expected === "object") {
       assert.ok(found.text.includes(expected.suggestion), found.text);
     }

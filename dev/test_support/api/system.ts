@@ -53,3 +53,4 @@ export {
   tracedRun,
 } from "../system/traced.ts";
 export { onPath } from "../system/on_path.ts";
+export { scriptCommand } from "../system/scripts.ts";

@@ -5,6 +5,8 @@
  */
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { IS_WINDOWS, RUN_SCRIPT, withSlashes } from "@glomers/common/platform";
+import { shell } from "@glomers/flags/shell";
 
 /** A mask for measured durations, such as `12 ms` and `0.3 s`. */
 export const DURATIONS = /\b\d[\d,.]*(?= ?(?:µs|ms|s|seconds?|min)\b)/g;
@@ -16,6 +18,26 @@ export const NUMBERS = /\d+(?:[,.]\d+)*/g;
 export type Mask = string | RegExp;
 
 const root = new URL("../../../", import.meta.url);
+const rootPath = fileURLToPath(root);
+
+/** A path with a drive or with leading dots. Only the project's may have spaces. */
+const WINDOWS_PATH = new RegExp(
+  `(?:${RegExp.escape(rootPath)}|` +
+    /\b[A-Z]:[\\/]|(?<![^\s"'`(=])\.\.?\\/.source + ")[^\\s\"']*",
+  "g",
+);
+
+/** Spells the paths and the name of the run script as a POSIX system does. */
+export function withPosixPaths(text: string): string {
+  if (!IS_WINDOWS) return text;
+  return text
+    .replaceAll(shell.command(rootPath + RUN_SCRIPT), rootPath + RUN_SCRIPT)
+    .replace(WINDOWS_PATH, withSlashes)
+    .replaceAll(RUN_SCRIPT, "run.sh");
+}
+
+/** Windows has two errors for a missing file, and translates their messages. */
+const MISSING_FILE = /(?<=: )[^:\n]+ \(os error [23]\)/g;
 
 const STACK_FRAMES = /(?:\n[ \t]+at (?:.*:\d+:\d+\)?|.* \(.*\))$)+/gm;
 const SOURCE_POSITION = /(?<=\.[jt]sx?):\d+:\d+/g;
@@ -27,20 +49,31 @@ const TIMESTAMP = /\b\d{4}-?\d\d-?\d\dT\d\d[:-]?\d\d[:-]?\d\d(?:[.-]\d+)?Z?/g;
  */
 function temporaryPaths(): RegExp {
   const { state } = Deno.permissions.querySync({ name: "env" });
-  const configured = state === "granted" ? Deno.env.get("TMPDIR") : undefined;
-  const folder = RegExp.escape((configured || "/tmp").replace(/\/+$/, ""));
+  const variable = IS_WINDOWS ? "TMP" : "TMPDIR";
+  const configured = state === "granted" ? Deno.env.get(variable) : undefined;
+  const paths = [configured || "/tmp"];
+  // Windows may abbreviate a folder, as in RUNNER~1.
+  if (IS_WINDOWS && configured) paths.push(Deno.realPathSync(configured));
+  const folder = paths
+    .map((path) => RegExp.escape(withPosixPaths(path).replace(/\/+$/, "")))
+    .join("|");
   // macOS resolves the temporary folder to a path below /private.
-  return new RegExp(`(?:/private)?${folder}/[\\w-]+`, "g");
+  return new RegExp(`(?:/private)?(?:${folder})/[\\w-]+`, "g");
 }
 
 /** Returns a text as it is stored in a snapshot. */
 export function normalize(text: string, masks: readonly Mask[] = []): string {
-  const portable = stripVTControlCharacters(text)
+  const plain = stripVTControlCharacters(
+    IS_WINDOWS
+      ? text.replace(MISSING_FILE, "No such file or directory (os error 2)")
+      : text,
+  );
+  const portable = withPosixPaths(plain)
     .replace(STACK_FRAMES, "\n    at <stack>")
     .replace(SOURCE_POSITION, ":<line>")
-    .replaceAll(Deno.execPath(), "<deno>")
+    .replaceAll(withPosixPaths(Deno.execPath()), "<deno>")
     .replaceAll(root.href, "file://<project>/")
-    .replaceAll(fileURLToPath(root), "<project>/")
+    .replaceAll(withSlashes(rootPath), "<project>/")
     .replace(temporaryPaths(), "<tmp>")
     .replace(PORT, "$1:<port>")
     .replace(TIMESTAMP, "<timestamp>");

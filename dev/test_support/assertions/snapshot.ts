@@ -7,6 +7,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { withPosixPaths } from "./normalize.ts";
 
 /**
  * The script argument that makes a test write snapshots instead of comparing.
@@ -17,7 +18,7 @@ const SNAPSHOT_NAME = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
 
 /**
  * Asserts that a text equals `tests/snapshots/NAME.txt`. Trailing newlines are
- * not compared.
+ * not compared, and paths are spelled as on a POSIX system.
  *
  * @param testUrl the test file's `import.meta.url`, which selects the package
  * @param name a path without extension that no other assertion uses, such as
@@ -36,7 +37,7 @@ export function assertSnapshot(
   }
   const tests = testUrl.slice(0, testUrl.lastIndexOf("/tests/"));
   const file = new URL(`${tests}/tests/snapshots/${name}.txt`);
-  assertFileText(file, text.replace(/\n*$/, "\n"));
+  assertFileText(file, withPosixPaths(text).replace(/\n*$/, "\n"));
 }
 
 /**

@@ -4,7 +4,7 @@
  * @module
  */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import {
@@ -44,7 +44,7 @@ export class CheckFolder implements Disposable {
   async checkInProcess(...args: readonly string[]) {
     const { code, ...output } = await glomers("check", ...this.#resolve(args));
     const [out, err] = [output.out, output.err].map((text) =>
-      text.replaceAll(`${this.path}/`, "")
+      text.replaceAll(this.path + sep, "")
     );
     return { code, out, err };
   }

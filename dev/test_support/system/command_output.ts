@@ -8,9 +8,13 @@ import { fileURLToPath } from "node:url";
 import { runCommandLine } from "@glomers/cli";
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
+import { IS_WINDOWS, withSlashes } from "@glomers/common/platform";
+import { withPosixPaths } from "../assertions/normalize.ts";
 import { type Outcome, outcomeOf } from "./capture.ts";
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+const root = withSlashes(fileURLToPath(new URL("../../../", import.meta.url)));
+/** A pattern for that path with either kind of slash. */
+const ROOT = root.split("/").map(RegExp.escape).join("[\\\\/]");
 
 /**
  * Runs a command line in this process. Threads share their working directory, so
@@ -35,25 +39,30 @@ const PERIODIC_PROGRESS = [
 const withoutProgress = (text: string): string =>
   PERIODIC_PROGRESS.reduce((rest, line) => rest.replaceAll(line, ""), text);
 
+const QUOTE = IS_WINDOWS ? '"' : "'";
+
 /** Removes the quotes that a path needs if the project's own path has spaces. */
 const withoutQuotedRoot = (text: string): string =>
-  text.replaceAll(new RegExp(`'(${RegExp.escape(root)}[\\w./-]*)'`, "g"), "$1");
+  text.replaceAll(
+    new RegExp(`${QUOTE}(${ROOT}[\\w./\\\\-]*)${QUOTE}`, "g"),
+    "$1",
+  );
 
 /** Splits a command line at its spaces, except those in the project's path. */
 export function splitArguments(line: string): string[] {
-  const word = new RegExp(`(?:${RegExp.escape(root)}|[^ ])+`, "g");
+  const word = new RegExp(`(?:${ROOT}|[^ ])+`, "g");
   return withoutQuotedRoot(line).match(word) ?? [];
 }
 
 /** Replaces the parts of an output that depend on the machine or the time. */
 export function normalized(text: string, temporaryFolder?: string): string {
   const portable = temporaryFolder
-    ? text.replaceAll(temporaryFolder, "TMP")
-    : text;
+    ? withPosixPaths(text).replaceAll(withSlashes(temporaryFolder), "TMP")
+    : withPosixPaths(text);
   return withoutQuotedRoot(withoutProgress(portable))
     .replaceAll(root, "")
     // A command in this process prints the way to its temporary store.
-    .replaceAll(/\.\.\/\S*\/(?=store\/)/g, "")
+    .replaceAll(/(?:\.\.|\b[A-Z]:)\/\S*\/(?=store\/)/g, "")
     .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
     .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");

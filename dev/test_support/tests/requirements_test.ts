@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { needs } from "@glomers/test-support";
 import { folderWith } from "../system/files.ts";
 import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
@@ -24,7 +25,7 @@ function probe(
   });
 }
 
-Deno.test("requirements: a test runs if its tool works", () => {
+Deno.test("requirements: a test runs if its tool works", needs("unix"), () => {
   assert.equal(probe({ go: "#!/bin/sh\n" }, false).stdout, "runs\n");
 });
 

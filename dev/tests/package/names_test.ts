@@ -2,8 +2,8 @@
  * The docs call the package `glomers`, and its released name still resolves.
  */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { filesBelow } from "@glomers/test-support/system";
 import manifest from "../../../package.json" with { type: "json" };
 
 const entryPoints = Object.keys(manifest.exports)
@@ -23,7 +23,7 @@ Deno.test("package names: both resolve to the same sources in a clone", () => {
 // cspell:ignore bunx
 
 const SEARCHED =
-  "*.md .github beyond checkers dev docs examples exercises lessons lib workbench";
+  ".github beyond checkers dev docs examples exercises lessons lib workbench";
 
 /** A command or specifier that looks up one of our names in a registry. */
 const DOWNLOAD =
@@ -33,11 +33,10 @@ Deno.test("package names: no page, template or message downloads them", () => {
   for (const text of ["npx -y\nglomers", "npm i -D glomers", "npm:glomers"]) {
     assert.match(text, DOWNLOAD);
   }
-  const files = execFileSync(
-    "sh",
-    ["-c", `grep -rIl --exclude-dir=tests glomers ${SEARCHED}`],
-    { cwd: INSTALLATION, encoding: "utf8" },
-  ).trimEnd().split("\n");
+  const files = [
+    ...filesBelow("").filter((file) => file.endsWith(".md")),
+    ...SEARCHED.split(" ").flatMap((folder) => filesBelow(`${folder}/`)),
+  ].filter((file) => !/\/tests\/|\.png$/.test(file));
   const unsafe = files.filter((file) =>
     DOWNLOAD.test(Deno.readTextFileSync(INSTALLATION + file))
   );

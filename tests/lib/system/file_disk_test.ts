@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
 import { fileURLToPath } from "node:url";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
+import { scriptCommand } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -19,16 +20,22 @@ class NodeProcess {
 
   constructor(
     cwd: string,
-    { id = "n0", args = ["--data-dir", "data"], limit = "unlimited" } = {},
+    { id = "n0", args = ["--data-dir", "data"], limit = "" } = {},
   ) {
-    this.#child = new Deno.Command("sh", {
-      args: ["-c", `ulimit -f ${limit}; trap '' XFSZ; exec "$@"`, "sh"]
-        .concat(script, args),
+    const options = {
       cwd,
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
-    }).spawn();
+    } as const;
+    const command = limit === ""
+      ? scriptCommand(script, { ...options, args })
+      : new Deno.Command("sh", {
+        ...options,
+        args: ["-c", `ulimit -f ${limit}; trap '' XFSZ; exec "$@"`, "sh"]
+          .concat(script, args),
+      });
+    this.#child = command.spawn();
     this.#writer = this.#child.stdin.getWriter();
     this.#reader = this.#child.stdout.getReader();
     this.ask({ type: "init", node_id: id, node_ids: [id] });
@@ -175,7 +182,7 @@ Deno.test(
 
 Deno.test(
   "file disk: a node with a full disk exits without acknowledging the write",
-  needs("permissions"),
+  needs("unix", "permissions"),
   () =>
     withElement(async (folder) => {
       const node = new NodeProcess(folder, { limit: "8" });
@@ -196,7 +203,7 @@ for (const script of ["echo", "counter"]) {
     `file disk: ${script}.ts uses no disk and rejects --data-dir`,
     needs("permissions"),
     async (t) => {
-      const { code, stderr } = await new Deno.Command(
+      const { code, stderr } = await scriptCommand(
         fileURLToPath(new URL(`../../../${script}.ts`, import.meta.url)),
         { args: ["--data-dir", "data"], stdin: "null" },
       ).output();

@@ -365,7 +365,7 @@ Deno.test(
 
 Deno.test(
   "lib: a closed stdout does not end the node",
-  needs("permissions"),
+  needs("unix", "permissions"),
   async () => {
     const command =
       `"$0" run --no-config --cached-only "$1" 2>"$2"; echo "status $?" >>"$2"`;

@@ -6,7 +6,7 @@ const echo = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 
 Deno.test(
   "lib: an error on stdin ends the process with status 1",
-  needs("permissions"),
+  needs("unix", "permissions"),
   async () => {
     // Reading a directory fails.
     const command = 'exec "$0" run --no-config "$1" < /';

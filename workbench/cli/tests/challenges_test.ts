@@ -22,7 +22,7 @@ import {
   table,
 } from "../commands/challenges/table.ts";
 import { rejections } from "@glomers/test-support/system";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, needs } from "@glomers/test-support";
 
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);
@@ -66,10 +66,15 @@ Deno.test("challenges: a shortened run still has partitions", () => {
   assert.ok(options.nemesisIntervalSeconds < options.timeLimitSeconds / 2);
 });
 
-Deno.test("challenges: every command parses and every solution is executable", () => {
+Deno.test("challenges: every solution is executable", needs("unix"), () => {
   for (const challenge of [...challenges, ...beyond]) {
     const script = new URL(`../../../${challenge.script}`, import.meta.url);
     assert.ok(((statSync(script).mode ?? 0) & 0o111) !== 0, challenge.script);
+  }
+});
+
+Deno.test("challenges: every command parses", () => {
+  for (const challenge of [...challenges, ...beyond]) {
     for (const pace of ["full", "short", 3] as const) {
       const args = testArguments(challenge, pace, "x", ["--dial", "1"]);
       const options = parseTestOptions(args);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { clean, parseCleanOptions } from "../commands/clean.ts";
 import { lockRun } from "@glomers/store";
-import { assertMentions, assertSnapshot } from "@glomers/test-support";
+import { assertMentions, assertSnapshot, needs } from "@glomers/test-support";
 import { rejections } from "@glomers/test-support/system";
 
 /** A process ID that is not in use. */
@@ -44,73 +44,93 @@ async function withStore(
   }
 }
 
-Deno.test("clean: the newest runs are kept, regardless of workload", () =>
-  withStore(
-    [1, 3, 5].map((day) => `echo/${run(day)}`)
-      .concat([2, 4].map((day) => `kafka/${run(day)}`)),
-    { latest: `STORE/echo/${run(5)}` },
-    (store, remaining) => {
-      assertMentions(clean(2, store), 3, 2);
-      assert.deepEqual(remaining(), [
-        `echo/${run(5)}`,
-        `kafka/${run(4)}`,
-        "latest",
-      ]);
-      assert.equal(
-        Deno.readLinkSync(`${store}/latest`),
-        `${store}/echo/${run(5)}`,
-      );
-      assertMentions(clean(0, store), 2, 0);
-      assert.deepEqual([...Deno.readDirSync(store)], []);
-    },
-  ));
+Deno.test(
+  "clean: the newest runs are kept, regardless of workload",
+  needs("unix"),
+  () =>
+    withStore(
+      [1, 3, 5].map((day) => `echo/${run(day)}`)
+        .concat([2, 4].map((day) => `kafka/${run(day)}`)),
+      { latest: `STORE/echo/${run(5)}` },
+      (store, remaining) => {
+        assertMentions(clean(2, store), 3, 2);
+        assert.deepEqual(remaining(), [
+          `echo/${run(5)}`,
+          `kafka/${run(4)}`,
+          "latest",
+        ]);
+        assert.equal(
+          Deno.readLinkSync(`${store}/latest`),
+          `${store}/echo/${run(5)}`,
+        );
+        assertMentions(clean(0, store), 2, 0);
+        assert.deepEqual([...Deno.readDirSync(store)], []);
+      },
+    ),
+);
 
-Deno.test("clean: latest points to the newest run that is left", () =>
-  withStore(
-    [`echo/${run(1)}`, `kafka/${run(2)}`],
-    { latest: `STORE/echo/${run(1)}` },
-    (store) => {
-      clean(1, store);
-      assert.equal(
-        Deno.readLinkSync(`${store}/latest`),
-        `kafka/${run(2)}`,
-      );
-    },
-  ));
+Deno.test(
+  "clean: latest points to the newest run that is left",
+  needs("unix"),
+  () =>
+    withStore(
+      [`echo/${run(1)}`, `kafka/${run(2)}`],
+      { latest: `STORE/echo/${run(1)}` },
+      (store) => {
+        clean(1, store);
+        assert.equal(
+          Deno.readLinkSync(`${store}/latest`),
+          `kafka/${run(2)}`,
+        );
+      },
+    ),
+);
 
-Deno.test("clean: a run in progress is recognized by its lock, not by its process ID", () =>
-  withStore(
-    [`echo/${run(1)}`, `echo/${run(2, Deno.pid)}`],
-    {},
-    (store, remaining) => {
-      using _hold = lockRun(`${store}/echo/${run(1)}`);
-      assertSnapshot(import.meta.url, "cli_clean/in_progress", clean(0, store));
-      assert.deepEqual(remaining(), [`echo/${run(1)}`]);
-    },
-  ));
+Deno.test(
+  "clean: a run in progress is recognized by its lock, not by its process ID",
+  needs("unix"),
+  () =>
+    withStore(
+      [`echo/${run(1)}`, `echo/${run(2, Deno.pid)}`],
+      {},
+      (store, remaining) => {
+        using _hold = lockRun(`${store}/echo/${run(1)}`);
+        assertSnapshot(
+          import.meta.url,
+          "cli_clean/in_progress",
+          clean(0, store),
+        );
+        assert.deepEqual(remaining(), [`echo/${run(1)}`]);
+      },
+    ),
+);
 
-Deno.test("clean: entries that are not runs are kept and listed", async () => {
-  const elsewhere = await Deno.makeTempDir();
-  await Deno.writeTextFile(`${elsewhere}/precious`, "");
-  await withStore(
-    ["mine/2026-07-01T120000.000Z-1", "echo/notes", `echo/${run(1)}`],
-    { "kafka": elsewhere, [`echo/${run(2)}`]: elsewhere },
-    (store, remaining) => {
-      const text = clean(0, store);
-      assert.deepEqual(remaining(), [
-        `echo/${run(2)}`,
-        "echo/notes",
-        "kafka",
-        "mine/2026-07-01T120000.000Z-1",
-      ]);
-      for (const name of ["mine", "echo/notes", `echo/${run(2)}`, "kafka"]) {
-        assert.match(text, new RegExp(`${name}$`, "m"));
-      }
-      assert.ok(Deno.statSync(`${elsewhere}/precious`).isFile);
-    },
-  );
-  await Deno.remove(elsewhere, { recursive: true });
-});
+Deno.test(
+  "clean: entries that are not runs are kept and listed",
+  needs("unix"),
+  async () => {
+    const elsewhere = await Deno.makeTempDir();
+    await Deno.writeTextFile(`${elsewhere}/precious`, "");
+    await withStore(
+      ["mine/2026-07-01T120000.000Z-1", "echo/notes", `echo/${run(1)}`],
+      { "kafka": elsewhere, [`echo/${run(2)}`]: elsewhere },
+      (store, remaining) => {
+        const text = clean(0, store);
+        assert.deepEqual(remaining(), [
+          `echo/${run(2)}`,
+          "echo/notes",
+          "kafka",
+          "mine/2026-07-01T120000.000Z-1",
+        ]);
+        for (const name of ["mine", "echo/notes", `echo/${run(2)}`, "kafka"]) {
+          assert.match(text, new RegExp(`${name}$`, "m"));
+        }
+        assert.ok(Deno.statSync(`${elsewhere}/precious`).isFile);
+      },
+    );
+    await Deno.remove(elsewhere, { recursive: true });
+  },
+);
 
 Deno.test("clean: a missing store is not an error", () => {
   assertSnapshot(
@@ -132,24 +152,28 @@ Deno.test("clean: --keep is a number of runs, ten by default", async () => {
   );
 });
 
-Deno.test("clean: every link leads to a remaining run or is deleted", () =>
-  withStore(
-    [`echo/${run(1)}`, `kafka/${run(2)}`],
-    {
-      "current": `echo/${run(1)}`,
-      "echo/latest": run(1),
-      "kafka/latest": run(3),
-    },
-    (store, remaining) => {
-      clean(1, store);
-      assert.deepEqual(remaining(), [
-        "current",
-        `kafka/${run(2)}`,
-        "kafka/latest",
-      ]);
-      assert.equal(Deno.readLinkSync(`${store}/current`), `kafka/${run(2)}`);
-      assert.equal(Deno.readLinkSync(`${store}/kafka/latest`), run(2));
-      clean(0, store);
-      assert.deepEqual([...Deno.readDirSync(store)], []);
-    },
-  ));
+Deno.test(
+  "clean: every link leads to a remaining run or is deleted",
+  needs("unix"),
+  () =>
+    withStore(
+      [`echo/${run(1)}`, `kafka/${run(2)}`],
+      {
+        "current": `echo/${run(1)}`,
+        "echo/latest": run(1),
+        "kafka/latest": run(3),
+      },
+      (store, remaining) => {
+        clean(1, store);
+        assert.deepEqual(remaining(), [
+          "current",
+          `kafka/${run(2)}`,
+          "kafka/latest",
+        ]);
+        assert.equal(Deno.readLinkSync(`${store}/current`), `kafka/${run(2)}`);
+        assert.equal(Deno.readLinkSync(`${store}/kafka/latest`), run(2));
+        clean(0, store);
+        assert.deepEqual([...Deno.readDirSync(store)], []);
+      },
+    ),
+);

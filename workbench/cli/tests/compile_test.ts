@@ -91,17 +91,21 @@ chmod +x "$2"`,
     }),
 );
 
-Deno.test("compile: an executable that exits, hangs or prints something else fails the check", () =>
-  withFolder(async (folder) => {
-    const check = (body: string, timeout?: number) =>
-      checkInit(writeScript(join(folder, "node"), body), timeout)
-        .then(String);
-    assert.match(await check("exit 0"), /exited with status 0/);
-    assert.match(await check("exec cat"), /without a reply/);
-    assert.match(await check("exec yes"), /printed "y" instead/);
-    assert.match(await check("exec sleep 600", 50), /did not reply within/);
-    assert.match(`${await checkInit(join(folder, "missing"))}`, /started/);
-  }));
+Deno.test(
+  "compile: an executable that exits, hangs or prints something else fails the check",
+  needs("unix"),
+  () =>
+    withFolder(async (folder) => {
+      const check = (body: string, timeout?: number) =>
+        checkInit(writeScript(join(folder, "node"), body), timeout)
+          .then(String);
+      assert.match(await check("exit 0"), /exited with status 0/);
+      assert.match(await check("exec cat"), /without a reply/);
+      assert.match(await check("exec yes"), /printed "y" instead/);
+      assert.match(await check("exec sleep 600", 50), /did not reply within/);
+      assert.match(`${await checkInit(join(folder, "missing"))}`, /started/);
+    }),
+);
 
 Deno.test(
   "compile: README's command embeds only the solution and lib/",

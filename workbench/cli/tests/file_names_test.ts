@@ -119,17 +119,23 @@ function pasted(command: string, script: string): string[] {
   return stdout.split("\0").slice(0, -1);
 }
 
-Deno.test("file names: a printed command finds run.sh in any folder", () => {
-  const folders = [...AWKWARD_NAMES, "a=b"];
-  for (
-    const script of [
-      "run.sh",
-      ...folders.map((folder) => `${folder}/run.sh`),
-    ]
-  ) {
-    assert.deepEqual(pasted(`${shell.command(script)} soak`, script), ["soak"]);
-  }
-});
+Deno.test(
+  "file names: a printed command finds run.sh in any folder",
+  needs("unix"),
+  () => {
+    const folders = [...AWKWARD_NAMES, "a=b"];
+    for (
+      const script of [
+        "run.sh",
+        ...folders.map((folder) => `${folder}/run.sh`),
+      ]
+    ) {
+      assert.deepEqual(pasted(`${shell.command(script)} soak`, script), [
+        "soak",
+      ]);
+    }
+  },
+);
 
 /** Checks that the replay command of a run describes the same run. */
 function assertReplays(args: readonly string[]): void {

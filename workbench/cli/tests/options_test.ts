@@ -6,6 +6,8 @@ import { rejection, rejections } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
+import { unquoted } from "@glomers/flags/shell";
+import { withSlashes } from "@glomers/common/platform";
 import { parse as parseChallenges } from "../commands/challenges/options.ts";
 
 // cspell:ignore cout unifrm
@@ -321,8 +323,7 @@ Deno.test("options: test rejects invalid flags with a reason", async () => {
 
 /** Splits the arguments of a printed command as a shell would. */
 const argumentsIn = (command: string) =>
-  [...command.split(" simulate ")[1].matchAll(/'([^']*)'|(\S+)/g)]
-    .map(([, quoted, plain]) => quoted ?? plain);
+  unquoted(command.split(" simulate ")[1]);
 
 for (
   const flags of [
@@ -371,7 +372,7 @@ Deno.test("options: a fault script is read, and the replay command names its fil
     );
     const run = parse(`--script-of-faults ${file}`);
     assert.deepEqual(run.faultScript, {
-      file,
+      file: withSlashes(file),
       steps: [
         { at: 1500, do: "kill", node: "n1" },
         { at: 1, do: "drop", message: 7 },
@@ -388,7 +389,10 @@ Deno.test("options: a fault script is read, and the replay command names its fil
     assertSnapshot(
       import.meta.url,
       "cli_options/fault_script_errors",
-      `${unknownNode}\n${unknownAction}`.replaceAll(file, "FILE"),
+      withSlashes(`${unknownNode}\n${unknownAction}`).replaceAll(
+        withSlashes(file),
+        "FILE",
+      ),
     );
   } finally {
     await Deno.remove(file);

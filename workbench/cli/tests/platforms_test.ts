@@ -35,7 +35,7 @@ for (
     "fuzz -w echo --program ~/echo.ts --runs 2",
   ]
 ) {
-  const options = line === "1" ? {} : needs("slow");
+  const options = needs("unix", line !== "1" && "slow");
   Deno.test(`without a shell, ${line} says so in one line`, options, () => {
     const { status, stderr } = runWithoutShell(line);
     assert.equal(status, 2, stderr);

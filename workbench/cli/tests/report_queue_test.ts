@@ -1,13 +1,14 @@
 /** Tests that writing a report never delays or affects the verdict. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { dirname, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
 import { linesOf } from "@glomers/common";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { needs } from "@glomers/test-support";
+import { quoted } from "@glomers/flags";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));
@@ -96,11 +97,11 @@ Deno.test("reports: only a long run is offered a command instead of a report", (
   Deno.mkdirSync(folder);
   const offer = (valid: boolean, operations: number) =>
     new ReportQueue().offer(folder, { valid, operations });
-  const written = { report: `${folder}/report.html` };
+  const written = { report: join(folder, "report.html") };
   assert.deepEqual(offer(true, 10_000), written);
   assert.deepEqual(offer(false, 500_000), written);
   for (const deferred of [offer(true, 10_001), offer(false, 500_001)]) {
     assert.equal(deferred.report, undefined);
-    assert.ok(deferred.reportCommand?.endsWith(` report '${folder}'`));
+    assert.ok(deferred.reportCommand?.endsWith(` report ${quoted([folder])}`));
   }
 });

@@ -48,7 +48,7 @@ async function simulateJson(args: string): Promise<Json> {
 
 /** Returns the arguments of a printed command. */
 const argumentsOf = (command: string): string =>
-  command.split(/run\.sh \w+ /)[1];
+  command.split(/run\.(?:sh|cmd)"? \w+ /)[1];
 
 /** Makes a minute pass between any two readings of the real clock. */
 function slowMachine(): Disposable {

@@ -14,6 +14,7 @@ import { SeedPool } from "@glomers/search/pool";
 import { codeOf } from "@glomers/test-support/system";
 import { simulate } from "../run/run.ts";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
+import { unquoted } from "@glomers/flags/shell";
 
 const wording = loadWording(import.meta.url);
 
@@ -71,7 +72,7 @@ Deno.test("user faults: the documented slow node and bimodal latency work as des
     }
     assert.ok(journal.stats(1).servers.msgCount > 0);
     const again = parseRun(
-      commandFor(run).split(" simulate ")[1].split(" "),
+      unquoted(commandFor(run).split(" simulate ")[1]),
     );
     assert.deepEqual(again, run);
   }));

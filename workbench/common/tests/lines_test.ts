@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { Lines, linesOf } from "../lines.ts";
+import { withSlashes } from "../platform.ts";
 
 // cspell:ignore dreizehn eins nzwölf zwölf
 
@@ -33,7 +34,7 @@ Deno.test("lines: no module uses another line splitter, which might split at U+2
   const files = ["lib", "workbench", "dev/bench", "dev/tools"].flatMap(
     (folder) =>
       readdirSync(new URL(folder, root), { recursive: true, encoding: "utf8" })
-        .map((name) => `${folder}/${name}`),
+        .map((name) => `${folder}/${withSlashes(name)}`),
   ).filter((path) => /\.tsx?$/.test(path) && !path.includes("/tests/"));
   assert.ok(files.includes("workbench/store/stored_run.ts"));
   const others = files.filter((path) =>

@@ -4,7 +4,7 @@ import { summarize } from "../maelstrom_results.ts";
 import { runMaelstrom } from "../run_maelstrom.ts";
 import { type Summary } from "@glomers/cluster/workloads";
 import { folderWith } from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, needs } from "@glomers/test-support";
 
 /**
  * Results in Maelstrom's layout, with every construct that Clojure's printer
@@ -158,21 +158,33 @@ const invalidDest = (src: string, dest: string): string[] => [
 const TEARDOWN =
   "INFO [2025-01-01 12:00:09,000] jepsen node n2 - maelstrom.db Tearing down n2";
 
-Deno.test("maelstrom: a run in which a node was no longer read is not valid", async () => {
-  const log = [...invalidDest("n1", "c10"), ...Array(100).fill("op"), TEARDOWN];
-  const { valid, explanation } = await replay({ workload: "echo", log });
-  assert.equal(valid, "unknown");
-  assertMentions(explanation.join(), "n1", "c10");
+Deno.test(
+  "maelstrom: a run in which a node was no longer read is not valid",
+  needs("unix"),
+  async () => {
+    const log = [
+      ...invalidDest("n1", "c10"),
+      ...Array(100).fill("op"),
+      TEARDOWN,
+    ];
+    const { valid, explanation } = await replay({ workload: "echo", log });
+    assert.equal(valid, "unknown");
+    assertMentions(explanation.join(), "n1", "c10");
 
-  const invalid = await replay({ workload: "echo", log, results: txn });
-  assert.equal(invalid.valid, false);
-  assertMentions(invalid.explanation[1], "n1", "c10");
-});
+    const invalid = await replay({ workload: "echo", log, results: txn });
+    assert.equal(invalid.valid, false);
+    assertMentions(invalid.explanation[1], "n1", "c10");
+  },
+);
 
-Deno.test("maelstrom: a message to a node that has been shut down is harmless", async () => {
-  const log = [TEARDOWN, ...invalidDest("n1", "n2")];
-  assert.equal((await replay({ workload: "echo", log })).valid, true);
-});
+Deno.test(
+  "maelstrom: a message to a node that has been shut down is harmless",
+  needs("unix"),
+  async () => {
+    const log = [TEARDOWN, ...invalidDest("n1", "n2")];
+    assert.equal((await replay({ workload: "echo", log })).valid, true);
+  },
+);
 
 /** Returns the two events of an operation at a time in seconds. */
 const operation = (at: number, fields: string, outcome = "ok"): string[] =>
@@ -207,10 +219,14 @@ const endings: readonly [string, string, string[], true | "unknown"][] = [
 ];
 
 for (const [workload, name, ending, expected] of endings) {
-  Deno.test(`maelstrom: the validity of a ${workload} run with ${name} is ${expected}`, async () => {
-    const history = [...operation(1, READ), ...operation(2, POLL), ...ending];
-    assert.equal((await replay({ workload, history })).valid, expected);
-  });
+  Deno.test(
+    `maelstrom: the validity of a ${workload} run with ${name} is ${expected}`,
+    needs("unix"),
+    async () => {
+      const history = [...operation(1, READ), ...operation(2, POLL), ...ending];
+      assert.equal((await replay({ workload, history })).valid, expected);
+    },
+  );
 }
 
 Deno.test("maelstrom: results with an empty list of final reads are not valid", () => {

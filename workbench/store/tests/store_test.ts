@@ -114,31 +114,39 @@ Deno.test(
     }),
 );
 
-Deno.test("store: check gives no paths if the folder cannot be created", () =>
-  withHistory(async (folder) => {
-    const { out } = await output(CHECK, { before: "echo >store", folder });
-    const { valid, results, report } = JSON.parse(out);
-    assert.deepEqual([valid, results, report], [true, undefined, undefined]);
-  }));
+Deno.test(
+  "store: check gives no paths if the folder cannot be created",
+  needs("unix"),
+  () =>
+    withHistory(async (folder) => {
+      const { out } = await output(CHECK, { before: "echo >store", folder });
+      const { valid, results, report } = JSON.parse(out);
+      assert.deepEqual([valid, results, report], [true, undefined, undefined]);
+    }),
+);
 
-Deno.test("store: a large store is reported once an hour, and no run is deleted", () =>
-  withHistory(async (folder) => {
-    const store = `${folder}/store`;
-    const runAt = (time: string) => `${store}/echo/2020-01-01T${time}.000Z-1`;
-    const old = runAt("100000");
-    const journal = `${old}/journal.jsonl`;
-    Deno.mkdirSync(old, { recursive: true });
-    Deno.writeTextFileSync(journal, "");
-    Deno.truncateSync(journal, 0.9e9); // The file is sparse.
-    assert.equal(noteOnSize(store, runAt("110000"), old), undefined);
-    Deno.truncateSync(journal, 1.1e9);
-    assert.equal(noteOnSize(store, runAt("105959"), old), undefined);
-    Deno.symlinkSync(old, `${store}/current`);
-    const { code, err } = await output(`${CHECK} --no-report`, { folder });
-    assert.equal(code, 0, err);
-    assert.match(err, / clean --keep 3$/m);
-    assert.equal(Deno.statSync(journal).size, 1.1e9);
-  }));
+Deno.test(
+  "store: a large store is reported once an hour, and no run is deleted",
+  needs("unix"),
+  () =>
+    withHistory(async (folder) => {
+      const store = `${folder}/store`;
+      const runAt = (time: string) => `${store}/echo/2020-01-01T${time}.000Z-1`;
+      const old = runAt("100000");
+      const journal = `${old}/journal.jsonl`;
+      Deno.mkdirSync(old, { recursive: true });
+      Deno.writeTextFileSync(journal, "");
+      Deno.truncateSync(journal, 0.9e9); // The file is sparse.
+      assert.equal(noteOnSize(store, runAt("110000"), old), undefined);
+      Deno.truncateSync(journal, 1.1e9);
+      assert.equal(noteOnSize(store, runAt("105959"), old), undefined);
+      Deno.symlinkSync(old, `${store}/current`);
+      const { code, err } = await output(`${CHECK} --no-report`, { folder });
+      assert.equal(code, 0, err);
+      assert.match(err, / clean --keep 3$/m);
+      assert.equal(Deno.statSync(journal).size, 1.1e9);
+    }),
+);
 
 Deno.test("store: a write error is reported only once", {
   ...needs("linux"), // for /dev/full

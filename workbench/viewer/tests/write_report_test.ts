@@ -47,18 +47,23 @@ for (
     ],
   ] as const
 ) {
-  Deno.test(`report: a folder ${description} gives a clear error and leaves no partial file`, async (t) => {
-    using run = await simulateAndStore(forgetful, FLAGS);
-    change(run.folder);
-    await wording.rejects(t, run.report(), RunError, [`.${Deno.pid}`]);
-    const moved = `${run.folder}-moved`;
-    if (description === "that does not exist") {
-      Deno.renameSync(moved, run.folder);
-    }
-    const left = [...Deno.readDirSync(run.folder)]
-      .filter(({ name, isFile }) => isFile && name.startsWith("report"));
-    assert.deepEqual(left, []);
-  });
+  Deno.test(
+    `report: a folder ${description} gives a clear error and leaves no partial file`,
+    // The snapshot quotes the system's error.
+    needs(description.endsWith("not writable") && "unix"),
+    async (t) => {
+      using run = await simulateAndStore(forgetful, FLAGS);
+      change(run.folder);
+      await wording.rejects(t, run.report(), RunError, [`.${Deno.pid}`]);
+      const moved = `${run.folder}-moved`;
+      if (description === "that does not exist") {
+        Deno.renameSync(moved, run.folder);
+      }
+      const left = [...Deno.readDirSync(run.folder)]
+        .filter(({ name, isFile }) => isFile && name.startsWith("report"));
+      assert.deepEqual(left, []);
+    },
+  );
 }
 
 Deno.test("report: a run with a truncated history still gets a report", async () => {

@@ -1,7 +1,8 @@
 /** Starts a copy of the launcher with a bundle that fails to load. */
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { type Manifest, stampOf } from "@glomers/bundles/manifest";
-import { folderWith, shell } from "@glomers/test-support/system";
+import { folderWith } from "@glomers/test-support/system";
 
 const LAUNCHER = Object.fromEntries(
   ["run_bundled.ts", "key.ts", "load.ts"].map((name) => [
@@ -10,7 +11,9 @@ const LAUNCHER = Object.fromEntries(
   ]),
 );
 
-async function checkWith(bundle: string): ReturnType<typeof shell> {
+async function checkWith(
+  bundle: string,
+): Promise<{ code: number; text: string }> {
   const dependency = "@glomers/bundles/manifest";
   using folder = folderWith({
     ...LAUNCHER,
@@ -22,8 +25,8 @@ async function checkWith(bundle: string): ReturnType<typeof shell> {
       await (await import(launcher)).tryRunBundled(["check"]);
       console.log("sources");`,
   });
-  const entry = `${folder.path}/workbench/cli/bundled/entry.ts`;
-  const script = `${folder.path}/.deno/bundles/entry.js`;
+  const entry = `${join(folder.path, "workbench/cli/bundled")}/entry.ts`;
+  const script = join(folder.path, ".deno/bundles/entry.js");
   const manifest: Manifest = {
     deno: Deno.version.deno,
     time: 0,
@@ -35,10 +38,13 @@ async function checkWith(bundle: string): ReturnType<typeof shell> {
     `${folder.path}/.deno/bundles/check.json`,
     JSON.stringify(manifest),
   );
-  return await shell(
-    `GLOMERS_NO_BUNDLE= "${Deno.execPath()}" run --quiet --allow-all main.js`,
-    folder.path,
-  );
+  const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+    args: ["run", "--quiet", "--allow-all", "main.js"],
+    cwd: folder.path,
+    env: { GLOMERS_NO_BUNDLE: "" },
+  }).output();
+  const decoder = new TextDecoder();
+  return { code, text: decoder.decode(stdout) + decoder.decode(stderr) };
 }
 
 Deno.test("an error in a bundle is reported with exit code 2", async () => {

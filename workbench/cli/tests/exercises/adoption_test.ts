@@ -52,52 +52,60 @@ Deno.test(
   },
 );
 
-Deno.test("adoption: a stage's fields replace those of its challenge", async () => {
-  using folder = repository("other", {
-    broadcast: {
-      program: "./{stage}",
-      args: ["{root}/{challenge}"],
-      build: "touch {root}/{stage}",
-    },
-    "3e": { args: ["$& slow"], env: { STAGE: "{stage}" } },
-    "4": { program: "sh" },
-    "5a": { program: "./missing" },
-  });
-  const project = new Project(folder.path);
-  for (const stage of ["3d", "3e"]) project.record(stage, { passed: true });
-  assert.deepEqual(project.targetOf("3d").args, [`${folder.path}/broadcast`]);
-  const { args, env } = project.targetOf("3e");
-  assert.deepEqual([args, env], [["$& slow"], ["STAGE=3e"]]);
-  assert.equal(await buildNode(project, "3e", signal), `${folder.path}/3e`);
-  assert.match(`${await buildNode(project, "4", signal)}`, /bin\/sh$/);
-  const present = ["3d", "4", "5a", "6a"].filter((id) =>
-    project.hasProgram(project.targetOf(id))
-  );
-  assert.deepEqual(present, ["3d", "4"]);
-  // Another program has passed 3e, so the limits of 3d still apply.
-  assert.ok(stagesToRecheck(project)[0].stage.benchmark.limits);
-});
-
-Deno.test("adoption: a mistake in an entry is named", async () => {
-  const mistakes: [programs: unknown, message: RegExp][] = [
-    [[], /"programs" must be an object/],
-    [{ "3z": {} }, /"3z".*neither a challenge/],
-    [{ echo: "node" }, /"echo" must be an object/],
-    [{ echo: { arg: [] } }, /did you mean args/],
-    [{ echo: { args: "-v" } }, /"args".*list of strings/],
-    [{ echo: { env: { A: 1 } } }, /"env".*strings/],
-    [{ echo: { package: "." } }, /go or rust/],
-    [{ echo: { program: "" } }, /Stage 1 has no program\. Set "program"/],
-    [{ echo: { program: "ruby a.rb" } }, /arguments belong in "args"/],
-  ];
-  for (const [programs, message] of mistakes) {
-    using folder = repository("other", programs);
-    await assert.rejects(
-      async () => await buildNode(new Project(folder.path), "1", signal),
-      { name: "RunError", message },
+Deno.test(
+  "adoption: a stage's fields replace those of its challenge",
+  needs("unix"),
+  async () => {
+    using folder = repository("other", {
+      broadcast: {
+        program: "./{stage}",
+        args: ["{root}/{challenge}"],
+        build: "touch {root}/{stage}",
+      },
+      "3e": { args: ["$& slow"], env: { STAGE: "{stage}" } },
+      "4": { program: "sh" },
+      "5a": { program: "./missing" },
+    });
+    const project = new Project(folder.path);
+    for (const stage of ["3d", "3e"]) project.record(stage, { passed: true });
+    assert.deepEqual(project.targetOf("3d").args, [`${folder.path}/broadcast`]);
+    const { args, env } = project.targetOf("3e");
+    assert.deepEqual([args, env], [["$& slow"], ["STAGE=3e"]]);
+    assert.equal(await buildNode(project, "3e", signal), `${folder.path}/3e`);
+    assert.match(`${await buildNode(project, "4", signal)}`, /bin\/sh$/);
+    const present = ["3d", "4", "5a", "6a"].filter((id) =>
+      project.hasProgram(project.targetOf(id))
     );
-  }
-});
+    assert.deepEqual(present, ["3d", "4"]);
+    // Another program has passed 3e, so the limits of 3d still apply.
+    assert.ok(stagesToRecheck(project)[0].stage.benchmark.limits);
+  },
+);
+
+Deno.test(
+  "adoption: a mistake in an entry is named",
+  needs("unix"),
+  async () => {
+    const mistakes: [programs: unknown, message: RegExp][] = [
+      [[], /"programs" must be an object/],
+      [{ "3z": {} }, /"3z".*neither a challenge/],
+      [{ echo: "node" }, /"echo" must be an object/],
+      [{ echo: { arg: [] } }, /did you mean args/],
+      [{ echo: { args: "-v" } }, /"args".*list of strings/],
+      [{ echo: { env: { A: 1 } } }, /"env".*strings/],
+      [{ echo: { package: "." } }, /go or rust/],
+      [{ echo: { program: "" } }, /Stage 1 has no program\. Set "program"/],
+      [{ echo: { program: "ruby a.rb" } }, /arguments belong in "args"/],
+    ];
+    for (const [programs, message] of mistakes) {
+      using folder = repository("other", programs);
+      await assert.rejects(
+        async () => await buildNode(new Project(folder.path), "1", signal),
+        { name: "RunError", message },
+      );
+    }
+  },
+);
 
 Deno.test("adoption: watch notices new programs, but not progress", () => {
   using learner = new Learner("other");

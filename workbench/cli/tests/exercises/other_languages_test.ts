@@ -35,16 +35,20 @@ Deno.test("other: a task shows the messages of a service", () => {
   assertMentions(task, "init", "cas_ok", "create_if_not_exists");
 });
 
-Deno.test("other: a build may create the program, or fail", async () => {
-  using learner = learnerWith("test -f {challenge}.in && cp txn.in txn");
-  const { project, root } = learner;
-  const { signal } = new AbortController();
-  Deno.renameSync(join(root, "txn"), join(root, "txn.in"));
-  // Saving progress must keep the build command.
-  project.record("1", { hints: 1 });
-  assert.equal(await buildNode(project, "txn", signal), join(root, "txn"));
-  assert.equal(await buildNode(project, "echo", signal), undefined);
-});
+Deno.test(
+  "other: a build may create the program, or fail",
+  needs("unix"),
+  async () => {
+    using learner = learnerWith("test -f {challenge}.in && cp txn.in txn");
+    const { project, root } = learner;
+    const { signal } = new AbortController();
+    Deno.renameSync(join(root, "txn"), join(root, "txn.in"));
+    // Saving progress must keep the build command.
+    project.record("1", { hints: 1 });
+    assert.equal(await buildNode(project, "txn", signal), join(root, "txn"));
+    assert.equal(await buildNode(project, "echo", signal), undefined);
+  },
+);
 
 Deno.test(
   "other: the README's node for Node.js can solve a stage",

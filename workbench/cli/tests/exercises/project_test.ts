@@ -14,7 +14,7 @@ import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
 import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
-import { listed, needs } from "@glomers/test-support";
+import { isAvailable, listed, needs } from "@glomers/test-support";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
@@ -33,6 +33,7 @@ Deno.test("new: every language has a starter for every exercise", () => {
       !existsSync(join(learner.root, name))
     );
     assert.deepEqual(missing, [], language.id);
+    if (!isAvailable("unix")) continue; // Only there do files have a mode.
     if (language.source("echo") !== language.program("echo")) continue;
     const { mode } = statSync(join(learner.root, language.program("echo")));
     assert.notEqual(mode & 0o100, 0, `${language.id} is not executable`);

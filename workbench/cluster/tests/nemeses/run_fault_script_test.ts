@@ -19,6 +19,7 @@ import { type Event, history } from "@glomers/test-support/histories";
 import { scriptsFor } from "./fault_scripts.ts";
 import { assertMentions, loadWording, trials } from "@glomers/test-support";
 import { splitArguments } from "@glomers/test-support/system";
+import { fileUrl } from "@glomers/common/platform";
 
 const wording = loadWording(import.meta.url);
 
@@ -312,7 +313,9 @@ async function perform(
     ...(args === undefined ? [] : ["--", ...splitArguments(args)]),
   ]);
   checkNodes(steps, run.nodeIds);
-  const { default: program }: { default: Program } = await import(run.program);
+  const { default: program }: { default: Program } = await import(
+    fileUrl(run.program)
+  );
   let lines = "";
   const times: number[] = [];
   const result = await simulate(
@@ -470,7 +473,7 @@ Deno.test("fault script: a kill ends a pause, and a scripted start ends a nemesi
 
 Deno.test("fault script: steps for unknown nodes are skipped and reported", async (t) => {
   const run = parseRun(splitArguments(broadcast));
-  const { default: program } = await import(run.program);
+  const { default: program } = await import(fileUrl(run.program));
   const steps: readonly FaultStep[] = [
     { at: 100, do: "kill", node: "n9" },
     { at: 200, do: "cut", link: ["n0", "n8"] },

@@ -14,6 +14,7 @@ import {
 import { commandFor } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
 import { loadWording, trials } from "@glomers/test-support";
+import { withSlashes } from "@glomers/common/platform";
 
 const wording = loadWording(import.meta.url);
 
@@ -110,7 +111,7 @@ Deno.test("plan: manual faults are sorted by time and passed as a fault script",
   const done = withStep(withStep(plan, kill), cut);
   assert.deepEqual(done.steps, [cut, kill]);
   assert.match(commandFor(runOf(done)), / --fault-script faults\.jsonl /);
-  assert.equal(runOf(plan).program, resolve("broadcast.ts"));
+  assert.equal(runOf(plan).program, withSlashes(resolve("broadcast.ts")));
 });
 
 Deno.test("plan: a URL keeps its nemesis schedule, also if an earlier release wrote it", async () => {

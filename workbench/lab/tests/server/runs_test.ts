@@ -11,7 +11,7 @@ import {
   workbenchRunFiles,
 } from "@glomers/test-support/system";
 import { findingOf } from "@glomers/test-support/runs";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -110,17 +110,21 @@ Deno.test("runs: a damaged run is listed with the reason", async (t) => {
   }
 });
 
-Deno.test("runs: a run is in progress while its writer holds the lock", async () => {
-  const id = "echo/2026-11-25T030000.000Z-1";
-  await withStore({ [`${id}/journal.jsonl`]: "" }, async (store) => {
-    const runs = new Runs(store);
-    {
-      using _hold = lockRun(`${store}/${id}`);
-      assert.equal((await runs.list())[0].state, "under way");
-    }
-    assert.equal((await runs.list())[0].state, "damaged");
-  });
-});
+Deno.test(
+  "runs: a run is in progress while its writer holds the lock",
+  needs("unix"),
+  async () => {
+    const id = "echo/2026-11-25T030000.000Z-1";
+    await withStore({ [`${id}/journal.jsonl`]: "" }, async (store) => {
+      const runs = new Runs(store);
+      {
+        using _hold = lockRun(`${store}/${id}`);
+        assert.equal((await runs.list())[0].state, "under way");
+      }
+      assert.equal((await runs.list())[0].state, "damaged");
+    });
+  },
+);
 
 Deno.test("runs: symbolic links and unrelated folders are not listed", async () => {
   await withStore(

@@ -9,7 +9,7 @@ import {
   WORKBENCH_RUN,
   workbenchRunFiles,
 } from "@glomers/test-support/system";
-import { loadWording } from "@glomers/test-support";
+import { isAvailable, loadWording } from "@glomers/test-support";
 
 // cspell:ignore fetc fpasswd
 
@@ -42,6 +42,8 @@ const withLab = (
       return handle(request);
     }, store);
   });
+
+const HAS_LINKS = isAvailable("unix");
 
 const tokenIn = (page: string) =>
   /name="token" content="([^"]+)"/.exec(page)?.[1] ?? "";
@@ -106,11 +108,13 @@ Deno.test("lab: rejects paths outside the store, however they are encoded", asyn
   await withLab(workbenchRunFiles(), async (send, store) => {
     await Deno.writeTextFile(`${store}.secret`, "secret");
     try {
-      await Deno.symlink(
-        `${store}.secret`,
-        `${store}/${WORKBENCH_RUN}/link.txt`,
-      );
-      await Deno.symlink("/", `${store}/echo/outside`);
+      if (HAS_LINKS) {
+        await Deno.symlink(
+          `${store}.secret`,
+          `${store}/${WORKBENCH_RUN}/link.txt`,
+        );
+        await Deno.symlink("/", `${store}/echo/outside`);
+      }
       for (
         const path of [
           "/runs/..%2f..%2fetc/passwd",
@@ -120,9 +124,13 @@ Deno.test("lab: rejects paths outside the store, however they are encoded", asyn
           `/runs/${WORKBENCH_RUN}/a%5cb`,
           `/runs/${WORKBENCH_RUN}//test.json`,
           `/runs/${WORKBENCH_RUN}/%zz`,
-          `/runs/${WORKBENCH_RUN}/link.txt`,
-          "/runs/echo/outside/etc/passwd",
-          "/runs/echo/outside/report.html",
+          ...HAS_LINKS
+            ? [
+              `/runs/${WORKBENCH_RUN}/link.txt`,
+              "/runs/echo/outside/etc/passwd",
+              "/runs/echo/outside/report.html",
+            ]
+            : [],
         ]
       ) {
         const answer = await send(path);
@@ -224,7 +232,9 @@ Deno.test("lab: deleting a run requires the page's token", async (t) => {
   await withLab(
     { ...workbenchRunFiles(), ...workbenchRunFiles(other) },
     async (send, store) => {
-      await Deno.symlink(`${store}/${WORKBENCH_RUN}`, `${store}/latest`);
+      if (HAS_LINKS) {
+        await Deno.symlink(`${store}/${WORKBENCH_RUN}`, `${store}/latest`);
+      }
       const token = tokenIn(await (await send("/")).text());
       const remove = async (body: string, headers: Record<string, string>) => {
         const answer = await send("/delete", { method: "POST", body, headers });
@@ -249,13 +259,16 @@ Deno.test("lab: deleting a run requires the page's token", async (t) => {
       assert(existsSync(`${store}/${WORKBENCH_RUN}/test.json`));
       assert.equal((await remove(WORKBENCH_RUN, { "X-Token": token }))[0], 200);
       assert(!existsSync(`${store}/echo`));
-      assert.equal(await Deno.readLink(`${store}/latest`), other);
+      if (HAS_LINKS) {
+        assert.equal(await Deno.readLink(`${store}/latest`), other);
+      }
     },
   );
 });
 
 Deno.test("lab: a run in progress cannot be deleted", async (t) => {
-  const id = "echo/2026-11-25T030000.000Z-1";
+  // Windows cannot lock a folder, so the process ID decides there.
+  const id = `echo/2026-11-25T030000.000Z-${Deno.pid}`;
   await withLab({ [`${id}/journal.jsonl`]: "" }, async (send, store) => {
     using _hold = lockRun(`${store}/${id}`);
     const token = tokenIn(await (await send("/")).text());
@@ -265,6 +278,6 @@ Deno.test("lab: a run in progress cannot be deleted", async (t) => {
       headers: { "X-Token": token },
     });
     assert.equal(answer.status, 409);
-    await wording.assert(t, await answer.text());
+    await wording.assert(t, await answer.text(), [`${Deno.pid}`]);
   });
 });

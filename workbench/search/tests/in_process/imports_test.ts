@@ -40,7 +40,9 @@ Deno.test("imports: a failure names the importing file and the specifier", async
     await assert.rejects(
       TestCluster.load(pathToFileURL(files.main)),
       ({ message }: Error) =>
-        message.includes(`src/b.ts, line 1: cannot import "${specifier}"`),
+        message.includes(
+          `${join("src/b.ts")}, line 1: cannot import "${specifier}"`,
+        ),
     );
   }
 });

@@ -1,6 +1,7 @@
 /** Tests of programs that have their own copy of the node library. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { join } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { journalLine, type StateStep } from "@glomers/cluster";
@@ -61,8 +62,8 @@ function copyOfRelease(commit: string): Files {
 
 function changesIn(files: Files): readonly string[] | undefined {
   using folder = folderWith(files);
-  const paths = Object.keys(files).map((name) => `${folder.path}/${name}`);
-  return findChangedCopy(paths, `${INSTALLATION}lib/`)?.changed;
+  const paths = Object.keys(files).map((name) => join(folder.path, name));
+  return findChangedCopy(paths, join(INSTALLATION, "lib/"))?.changed;
 }
 
 /** Simulates an echo program that begins with the line `imports`. */
@@ -108,12 +109,12 @@ Deno.test("library copy: line endings and added files are not changes", () => {
 
 Deno.test("library copy: an edit is found in any file of a renamed folder", () => {
   for (const name of ["node/node.ts", "process/stdio.ts", "blocks/raft.ts"]) {
-    assert.deepEqual(changesIn(copyWith({ [name]: ";" })), [name]);
+    assert.deepEqual(changesIn(copyWith({ [name]: ";" })), [join(name)]);
   }
 });
 
 Deno.test("library copy: only a copy without any edit stands for the original", () => {
-  const original = `${INSTALLATION}lib/`;
+  const original = join(INSTALLATION, "lib/");
   for (
     const name of [
       "",

@@ -8,6 +8,7 @@ import { CheckFolder } from "@glomers/test-support/system";
 import { storedOptions } from "../../api/mod.ts";
 import { readStoredRun } from "../../stored_run.ts";
 import { needs } from "@glomers/test-support";
+import { latestRun } from "../../links.ts";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const linKv = `${root}tests/released/9ad586c/lin-kv`;
@@ -58,7 +59,7 @@ for (const [i, { of, name, operations, messages }] of runs.entries()) {
       using desk = new CheckFolder();
       const { code, out } = await desk.check(folder, "--no-report");
       assert.equal(code, 0, out);
-      const now = resultsIn(`${desk.path}/store/latest`);
+      const now = resultsIn(latestRun(`${desk.path}/store`)!);
       assert.partialDeepStrictEqual(
         now.workload,
         withoutEmptyExplanation(then.workload),

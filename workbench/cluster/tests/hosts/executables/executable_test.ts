@@ -1,6 +1,7 @@
 /** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { sep } from "node:path";
 import {
   findShebangProblem,
   howToBuild,
@@ -8,7 +9,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import "@glomers/test-support/system"; // for its temporary store
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -45,9 +46,13 @@ for (
     ["a byte order mark", "\uFEFF#!/bin/sh\nexit 1\n"],
   ] as const
 ) {
-  Deno.test(`executable: a script with ${problem} gets advice`, async (t) => {
-    await wording.assert(t, await adviceFor(text));
-  });
+  Deno.test(
+    `executable: a script with ${problem} gets advice`,
+    needs("unix"),
+    async (t) => {
+      await wording.assert(t, await adviceFor(text));
+    },
+  );
 }
 
 Deno.test("executable: valid scripts, binaries and missing files have no shebang problem", () => {
@@ -61,7 +66,8 @@ Deno.test("executable: a source file gets a command that builds my_node next to 
   const folder = await Deno.makeTempDir();
   try {
     const advice = (name: string) =>
-      howToBuild(`${folder}/${name}`)?.replaceAll(folder, "mine");
+      howToBuild(`${folder}/${name}`)
+        ?.replaceAll(folder + sep, "mine/").replaceAll(folder, "mine");
     assertMentions(advice("a.go"), "go build -o mine/my_node mine/a.go");
     assertMentions(advice("a.c"), "cc -o mine/my_node mine/a.c");
     assertMentions(advice("a.rs"), "cargo build --release");

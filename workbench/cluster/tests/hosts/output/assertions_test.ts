@@ -193,13 +193,17 @@ function folderWithScript(ending: string) {
 }
 
 for (const ending of ["read line", "exit 1"]) {
-  Deno.test(`assertions: a process fails the run before ${ending}`, async () => {
-    using folder = folderWithScript(ending);
-    const result = await runTest(
-      parseTestOptions([...FLAGS, "--bin", `${folder.path}/node.sh`]),
-    );
-    assert.deepEqual(kindsOf(result), ["assertion-two-leaders"]);
-  });
+  Deno.test(
+    `assertions: a process fails the run before ${ending}`,
+    needs("unix"),
+    async () => {
+      using folder = folderWithScript(ending);
+      const result = await runTest(
+        parseTestOptions([...FLAGS, "--bin", `${folder.path}/node.sh`]),
+      );
+      assert.deepEqual(kindsOf(result), ["assertion-two-leaders"]);
+    },
+  );
 
   Deno.test(
     `assertions: a traced node fails the run before ${ending}`,

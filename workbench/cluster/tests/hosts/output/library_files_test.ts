@@ -1,6 +1,7 @@
 /** Tests which frames of a stack trace belong to the node library. */
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
+import { withSlashes } from "@glomers/common/platform";
 import { locationOfReport } from "../../../hosts/output/stack_traces.ts";
 
 const PROGRAM = "/app/main.ts";
@@ -15,7 +16,7 @@ const blamedFile = (file: string): string | undefined =>
 Deno.test("library files: no file of lib/ is blamed for an exception", () => {
   const folder = new URL("../../../../../lib/", import.meta.url);
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".ts"));
+    .filter((file) => file.endsWith(".ts")).map(withSlashes);
   assert.ok(files.includes("maelstrom.ts"));
   for (const file of files) assert.equal(blamedFile(file), PROGRAM, file);
 });

@@ -72,21 +72,33 @@ class Events {
 
 const packet = (body: Body) => new Packet(0, "c0", "n0", body, undefined);
 
-Deno.test("process: a line may arrive in pieces and end with CRLF", () =>
-  withNode("pieces", async (_, events) => {
-    assert.equal(await events.type(), "first");
-    assert.equal(await events.type(), "second");
-  }));
+Deno.test(
+  "process: a line may arrive in pieces and end with CRLF",
+  needs("unix"),
+  () =>
+    withNode("pieces", async (_, events) => {
+      assert.equal(await events.type(), "first");
+      assert.equal(await events.type(), "second");
+    }),
+);
 
-Deno.test("process: a character that is split between pieces is decoded correctly", () =>
-  withNode("characters", async (_, events) => {
-    assert.equal(await events.type(), "grüße");
-  }));
+Deno.test(
+  "process: a character that is split between pieces is decoded correctly",
+  needs("unix"),
+  () =>
+    withNode("characters", async (_, events) => {
+      assert.equal(await events.type(), "grüße");
+    }),
+);
 
-Deno.test("process: invalid UTF-8 becomes the replacement character", () =>
-  withNode("invalid", async (_, events) => {
-    assert.equal(await events.type(), "\uFFFD");
-  }));
+Deno.test(
+  "process: invalid UTF-8 becomes the replacement character",
+  needs("unix"),
+  () =>
+    withNode("invalid", async (_, events) => {
+      assert.equal(await events.type(), "\uFFFD");
+    }),
+);
 
 Deno.test(
   "process: a line of 10 MB arrives",
@@ -97,32 +109,44 @@ Deno.test(
     }),
 );
 
-Deno.test("process: the last line needs no newline, and the exit is reported", (t) =>
-  withNode("unended", async (_, events) => {
-    assert.equal(await events.type(), "last");
-    const text = await events.next();
-    assertMentions(text, "n0", 0);
-    await wording.assert(t, text);
-    assert.match(`${text}`, /the end of my log/);
-  }));
+Deno.test(
+  "process: the last line needs no newline, and the exit is reported",
+  needs("unix"),
+  (t) =>
+    withNode("unended", async (_, events) => {
+      assert.equal(await events.type(), "last");
+      const text = await events.next();
+      assertMentions(text, "n0", 0);
+      await wording.assert(t, text);
+      assert.match(`${text}`, /the end of my log/);
+    }),
+);
 
-Deno.test("process: unterminated output is reported with advice to print a newline", (t) =>
-  withNode("endless", async (node, events) => {
-    assert.equal(await events.type(), "ready");
-    // The second piece may come in a chunk of its own.
-    await until(
-      "all output has arrived",
-      () => node.outputAdvice !== undefined,
-    );
-    assertMentions(node.outputAdvice, "n0", 50);
-    assert.match(`${node.outputAdvice}`, /"unheard"/);
-    await wording.assert(t, node.evidence);
-  }));
+Deno.test(
+  "process: unterminated output is reported with advice to print a newline",
+  needs("unix"),
+  (t) =>
+    withNode("endless", async (node, events) => {
+      assert.equal(await events.type(), "ready");
+      // The second piece may come in a chunk of its own.
+      await until(
+        "all output has arrived",
+        () => node.outputAdvice !== undefined,
+      );
+      assertMentions(node.outputAdvice, "n0", 50);
+      assert.match(`${node.outputAdvice}`, /"unheard"/);
+      await wording.assert(t, node.evidence);
+    }),
+);
 
-Deno.test("process: a node that has printed nothing gets advice to flush", (t) =>
-  withNode("mute", async (node) => {
-    await wording.assert(t, `${node.outputAdvice}`);
-  }));
+Deno.test(
+  "process: a node that has printed nothing gets advice to flush",
+  needs("unix"),
+  (t) =>
+    withNode("mute", async (node) => {
+      await wording.assert(t, `${node.outputAdvice}`);
+    }),
+);
 
 Deno.test(
   "process: an exit is reported even if a grandchild keeps the pipes open",
@@ -140,13 +164,17 @@ Deno.test(
     }),
 );
 
-Deno.test("process: only the first invalid line is reported", (t) =>
-  withNode("garbage", async (node, events) => {
-    await wording.assert(t, `${await events.next()}`);
-    await node.stop();
-    events.add("stopped");
-    assert.equal(await events.next(), "stopped");
-  }));
+Deno.test(
+  "process: only the first invalid line is reported",
+  needs("unix"),
+  (t) =>
+    withNode("garbage", async (node, events) => {
+      await wording.assert(t, `${await events.next()}`);
+      await node.stop();
+      events.add("stopped");
+      assert.equal(await events.next(), "stopped");
+    }),
+);
 
 Deno.test(
   "process: input for a node that does not read is buffered up to a limit",
@@ -168,27 +196,31 @@ async function pid(events: Events): Promise<number> {
   return Number((await events.type()).slice(1));
 }
 
-Deno.test("process: a symlink is resolved before the node starts, as in Maelstrom", async () => {
-  const folder = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${folder}/node`);
-    await Deno.writeTextFile(
-      `${folder}/node/main.sh`,
-      '#!/bin/sh\n. "$(dirname "$0")/beside.sh"\nsleep 60\n',
-      { mode: 0o755 },
-    );
-    await Deno.writeTextFile(
-      `${folder}/node/beside.sh`,
-      `echo '{"src":"n0","dest":"n0","body":{"type":"found"}}'\n`,
-    );
-    await Deno.symlink("node/main.sh", `${folder}/link`);
-    await withNode("", async (_, events) => {
-      assert.equal(await events.type(), "found");
-    }, `${folder}/link`);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+Deno.test(
+  "process: a symlink is resolved before the node starts, as in Maelstrom",
+  needs("unix"),
+  async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      await Deno.mkdir(`${folder}/node`);
+      await Deno.writeTextFile(
+        `${folder}/node/main.sh`,
+        '#!/bin/sh\n. "$(dirname "$0")/beside.sh"\nsleep 60\n',
+        { mode: 0o755 },
+      );
+      await Deno.writeTextFile(
+        `${folder}/node/beside.sh`,
+        `echo '{"src":"n0","dest":"n0","body":{"type":"found"}}'\n`,
+      );
+      await Deno.symlink("node/main.sh", `${folder}/link`);
+      await withNode("", async (_, events) => {
+        assert.equal(await events.type(), "found");
+      }, `${folder}/link`);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);
 
 /** Runs a callback while `n0` runs a shell script. */
 async function withScript(
@@ -204,16 +236,27 @@ async function withScript(
   }
 }
 
-Deno.test("process node: a Go panic is reported with its cause, however long its stack trace is", () =>
-  withScript(
-    "{ echo 'panic: nil map'; seq 50; } >&2; exit 2",
-    async (_node, events) =>
-      assertMentions(`${await events.next()}`, "nil map"),
-  ));
+Deno.test(
+  "process node: a Go panic is reported with its cause, however long its stack trace is",
+  needs("unix"),
+  () =>
+    withScript(
+      "{ echo 'panic: nil map'; seq 50; } >&2; exit 2",
+      async (_node, events) =>
+        assertMentions(`${await events.next()}`, "nil map"),
+    ),
+);
 
-Deno.test("process node: the evidence includes a log line that has no newline yet", () =>
-  withScript(
-    "printf 'Password:' >&2; read line",
-    (node) =>
-      until("the prompt is quoted", () => node.evidence.includes("Password:")),
-  ));
+Deno.test(
+  "process node: the evidence includes a log line that has no newline yet",
+  needs("unix"),
+  () =>
+    withScript(
+      "printf 'Password:' >&2; read line",
+      (node) =>
+        until(
+          "the prompt is quoted",
+          () => node.evidence.includes("Password:"),
+        ),
+    ),
+);

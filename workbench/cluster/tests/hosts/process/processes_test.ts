@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { resolve } from "node:path";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { type TestResult } from "../../../run/test_result.ts";
 import { runTest } from "@glomers/store/run";
@@ -75,36 +76,65 @@ function errorOf({ valid, findings, explanation }: TestResult): string {
   return explanation[0];
 }
 
-Deno.test("processes: a line that is not JSON is shown with the node's ID", async () => {
-  assertMentions(errorOf(await bad("garbage")), "n0", "JSON", "Hello, world!");
-});
+Deno.test(
+  "processes: a line that is not JSON is shown with the node's ID",
+  needs("unix"),
+  async () => {
+    assertMentions(
+      errorOf(await bad("garbage")),
+      "n0",
+      "JSON",
+      "Hello, world!",
+    );
+  },
+);
 
-Deno.test("processes: JSON that is not a message is shown with the expected form", async () => {
-  assertMentions(errorOf(await bad("envelope")), '{"src": "n0"}', "{src:");
-});
+Deno.test(
+  "processes: JSON that is not a message is shown with the expected form",
+  needs("unix"),
+  async () => {
+    assertMentions(errorOf(await bad("envelope")), '{"src": "n0"}', "{src:");
+  },
+);
 
 for (const kind of ["extra", "blank"]) {
-  Deno.test(`processes: output that Maelstrom would reject ends the run (${kind})`, async () => {
-    assertMentions(errorOf(await bad(kind)), "n0", "stdout");
-  });
+  Deno.test(
+    `processes: output that Maelstrom would reject ends the run (${kind})`,
+    needs("unix"),
+    async () => {
+      assertMentions(errorOf(await bad(kind)), "n0", "stdout");
+    },
+  );
 }
 
-Deno.test("processes: a message may have any body", async () => {
+Deno.test("processes: a message may have any body", needs("unix"), async () => {
   // The node is not stopped for its message, so it reaches its `exit 3`.
   assertMentions(errorOf(await bad("odd")), "n0", 3);
 });
 
-Deno.test("processes: a node that exits is reported with the end of its stderr", async () => {
-  assertMentions(errorOf(await bad("exits")), "n0", 3, "fatal error");
-});
+Deno.test(
+  "processes: a node that exits is reported with the end of its stderr",
+  needs("unix"),
+  async () => {
+    assertMentions(errorOf(await bad("exits")), "n0", 3, "fatal error");
+  },
+);
 
-Deno.test("processes: a message to an unknown destination ends the run", async () => {
-  assertMentions(errorOf(await bad("nobody")), '"n77"');
-});
+Deno.test(
+  "processes: a message to an unknown destination ends the run",
+  needs("unix"),
+  async () => {
+    assertMentions(errorOf(await bad("nobody")), '"n77"');
+  },
+);
 
-Deno.test("processes: a message with another node's src ends the run", async () => {
-  assertMentions(errorOf(await bad("forged")), '"n1"');
-});
+Deno.test(
+  "processes: a message with another node's src ends the run",
+  needs("unix"),
+  async () => {
+    assertMentions(errorOf(await bad("forged")), '"n1"');
+  },
+);
 
 Deno.test(
   "processes: a flood ends the run",
@@ -115,14 +145,18 @@ Deno.test(
 );
 
 Deno.test("processes: the error for a missing binary includes its path", async () => {
-  const bin = "/no/such/node";
+  const bin = resolve("/no/such/node");
   assertMentions(errorOf(await run(["--bin", bin])), bin);
 });
 
-Deno.test("processes: the error for a file that is not executable suggests chmod", async () => {
-  const bin = here("processes_test.ts");
-  assertMentions(errorOf(await run(["--bin", bin])), "+x", bin);
-});
+Deno.test(
+  "processes: the error for a file that is not executable suggests chmod",
+  needs("unix"),
+  async () => {
+    const bin = here("processes_test.ts");
+    assertMentions(errorOf(await run(["--bin", bin])), "+x", bin);
+  },
+);
 
 Deno.test(
   "processes: no child of a node survives an interrupted run",
