@@ -66,3 +66,25 @@ jobs:
           "$GITHUB_WORKSPACE/run.sh" test
       - run: ./run.sh --time-limit 4
       - run: ./run.sh test
+
+  # This job has not run yet either. .ci/run checks the same under Wine, which it
+  # can set up only on Debian, so its job `windows` is not in the matrix above.
+  windows:
+    runs-on: windows-latest
+    continue-on-error: true
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: cmd
+    steps:
+      - uses: actions/checkout@v7
+      - run: .\run.cmd --time-limit 4
+      - run: .\run.cmd deno test
+      - name: Solve the first exercise
+        run: |
+          call .\run.cmd new typescript "%RUNNER_TEMP%\my project" || exit /b
+          copy /y echo.ts "%RUNNER_TEMP%\my project"
+          cd /d "%RUNNER_TEMP%\my project"
+          call "%GITHUB_WORKSPACE%\run.cmd" 1
+      - run: .\run.cmd fuzz -w broadcast --bin examples/broadcast.py --runs 10
+      - run: .\run.cmd test

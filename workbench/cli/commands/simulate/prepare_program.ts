@@ -73,13 +73,13 @@ export function requireTracer(executable: string, advice: string = ""): void {
   if (CAN_TRACE) return;
   throw new UnsupportedError(
     "Executables and scripts can be simulated only on Linux on x86-64, and " +
-      `this machine runs ${process.platform} on ${process.arch}.${WSL_ADVICE}${advice}`,
+      `this machine runs ${process.platform} on ${process.arch}.${advice}`,
   );
 }
 
 const OTHER_HOSTS = " Go, Rust and C can be simulated on any machine if you " +
   "pass the source code to --program, and so can a script that begins with " +
-  "`#!/usr/bin/env python3`, with --host python.";
+  "`#!/usr/bin/env python3`, with --host python." + WSL_ADVICE;
 
 /**
  * Checks an executable or builds source code.

@@ -26,8 +26,11 @@ if sys.platform == "win32":
         """Wait for a wakeup, because a socket pair is a TCP connection here."""
         select([socket], [], [], 1)
 
-    def use_selectors(asyncio: ModuleType) -> None:
-        """Replace the default event loop, which would wait in the real system."""
+    def adapt_event_loops(asyncio: ModuleType) -> None:
+        """Make event loops wait in the shim, and keep time as exactly as on Linux."""
+        # A loop runs its timers early by the resolution of the real clock.
+        resolution = property(lambda _loop: 1e-9, lambda _loop, _real: None)
+        asyncio.BaseEventLoop._clock_resolution = resolution
         loop = asyncio.SelectorEventLoop
         policy = getattr(asyncio.events, "_get_event_loop_policy", None)
         type((policy or asyncio.get_event_loop_policy)())._loop_factory = loop
@@ -45,5 +48,5 @@ else:
     def await_delivery(socket: object) -> None:
         """Do nothing, because a socket pair delivers at once."""
 
-    def use_selectors(asyncio: ModuleType) -> None:
-        """Do nothing, because the default event loop uses them already."""
+    def adapt_event_loops(asyncio: ModuleType) -> None:
+        """Do nothing, because the default event loop needs no change."""
