@@ -35,7 +35,7 @@ const HINT = "In this run, many handlers overlapped, and threads paused " +
 const WITHOUT_DETECTOR: Outcome = {
   status: "passed",
   reason:
-    "Data races were not checked. To check them, install a C compiler such as gcc, or use WSL 2.",
+    "Data races were not checked. To check them, install a C compiler such as gcc and set CGO_ENABLED=1, or use WSL 2.",
 };
 
 const INCOMPLETE = undecided("Races between threads were not fully checked");
@@ -63,7 +63,10 @@ export function describeRacesWithoutBurst(
 
 function describePass(isSimulated: boolean, hasDetector?: boolean): string {
   const run = isSimulated ? "simulated run" : "run in real time";
-  return `No race was found in one ${run} without faults, in which threads ` +
+  const found = hasDetector
+    ? "No race was found"
+    : "No race caused a wrong result";
+  return `${found} in one ${run} without faults, in which threads ` +
     "paused at locks, atomic variables and channels." +
     (hasDetector ? " Go's race detector was on." : "");
 }
@@ -120,9 +123,11 @@ export class RaceCheck implements AsyncDisposable {
     if (program === undefined) return INCOMPLETE;
     const isRefused = burst instanceof UnsupportedError;
     if (isRefused) {
-      inform(burst.message);
-      if (program.endsWith(".wasm")) return INCOMPLETE;
-      inform("For that reason, this check runs in real time.");
+      const isWasm = program.endsWith(".wasm");
+      // The other runs have already said why they do without the tracer.
+      if (isWasm || !isModule) inform(burst.message);
+      if (isWasm) return INCOMPLETE;
+      inform("Without the tracer, this check runs in real time.");
     }
     // Only a check builds this program.
     const settings = {

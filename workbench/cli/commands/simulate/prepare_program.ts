@@ -72,7 +72,7 @@ export function requireTracer(executable: string, advice: string = ""): void {
   checkExecutable(executable);
   if (CAN_TRACE) return;
   throw new UnsupportedError(
-    "Executables and scripts can be simulated only on Linux on x86-64, and " +
+    "Executables can be simulated only on Linux on x86-64, and " +
       `this machine runs ${process.platform} on ${process.arch}.${advice}`,
   );
 }

@@ -60,11 +60,9 @@ export async function buildGoForRaces(
   } catch (error) {
     if (!(error instanceof UnsupportedError)) throw error;
     await build();
-    return {
-      program,
-      warning: `${NO_DETECTOR}\n${error.message}`,
-      isExcused: !EXPECTS_C_COMPILER,
-    };
+    return EXPECTS_C_COMPILER
+      ? { program, warning: `${NO_DETECTOR}\n${error.message}` }
+      : { program, warning: NO_DETECTOR, isExcused: true };
   }
 }
 
