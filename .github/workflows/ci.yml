@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [static, evidence, searches, processes, tests]
+        job: [static, evidence, searches, processes, windows, tests]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -67,9 +67,8 @@ jobs:
       - run: ./run.sh --time-limit 4
       - run: ./run.sh test
 
-  # This job has not run yet either. .ci/run checks the same under Wine, which it
-  # can set up only on Debian, so its job `windows` is not in the matrix above.
-  windows:
+  # This job has not run yet either. The job `windows` above uses Wine.
+  real-windows:
     runs-on: windows-latest
     continue-on-error: true
     timeout-minutes: 60
