@@ -218,6 +218,7 @@ export abstract class NodeCore {
       throw new UsageError(`a handler for ${type} is already registered`);
     }
     this.#handlers.set(type, handler);
+    this[PARTS].runtime.onHandler?.(type);
   }
 
   // ------------------------------------------ 2. a message reaches its handler

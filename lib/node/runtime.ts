@@ -79,6 +79,13 @@ export interface Runtime {
    */
   onOption?(name: string, range: OptionRange): void;
   /**
+   * Notifies the runtime that the program has registered a handler.
+   *
+   * @default does nothing
+   * @internal
+   */
+  onHandler?(type: string): void;
+  /**
    * Notifies the runtime that the node may have queued microtasks, which a
    * simulator must run before it continues.
    *

@@ -6,6 +6,7 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { reachRows } from "../terminal/summary.ts";
 import { counted } from "@glomers/common";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { UsageError } from "@glomers/flags";
@@ -63,6 +64,7 @@ export function merge(paths: readonly string[]): number {
     }`,
   );
   for (const text of tally.examples) inform(text);
+  for (const line of reachRows(tally.reach, true)) inform(line);
   printResult({ json: false }, {
     title: "merge",
     summary: {

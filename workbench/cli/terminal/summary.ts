@@ -6,12 +6,22 @@
 import { type Finding } from "@glomers/checkers/findings";
 import { type Quantiles, type Validity } from "@glomers/checkers/history";
 import { type Exercised, formatCaveats } from "@glomers/checkers/run";
+import { describeReach, type Reach } from "@glomers/search/reach";
 
 const LABEL_WIDTH = 14;
 
 /** Formats a labeled row. Returns no row if the value is missing or empty. */
 export const row = (label: string, value: string | undefined): string[] =>
   value ? [`${label.padEnd(LABEL_WIDTH - 1)} ${value}`] : [];
+
+/** Formats the rows that say what a search has reached. */
+export const reachRows = (
+  reach: Reach | undefined,
+  verbose?: boolean,
+): string[] =>
+  reach
+    ? describeReach(reach, verbose).flatMap(([label, text]) => row(label, text))
+    : [];
 
 /**
  * Formats durations as `5.8 ms median, 49.2 ms max`. Returns undefined if

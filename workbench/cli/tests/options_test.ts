@@ -43,6 +43,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     switchAtLocks: false,
     fixedHandlerOrder: false,
     endsAtRecovery: false,
+    convergesWithinSeconds: undefined,
     maelstromRules: false,
     timedRandomness: false,
     timing: "simulator",

@@ -55,3 +55,4 @@ export {
   basicFigures,
   type RunFigures,
 } from "../run/figures/run_figures.ts";
+export { situationsIn } from "../hosts/output/situations.ts";

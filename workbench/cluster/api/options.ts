@@ -56,6 +56,7 @@ export {
 } from "../options/rows.ts";
 export { OPTION_TABLE } from "../options/table.ts";
 export {
+  convergenceSeconds,
   DATA_FOLDER,
   minNodeCount,
   printsLogs,

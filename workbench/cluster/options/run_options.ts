@@ -25,6 +25,8 @@ export interface RunOptions extends OptionValues {
   readonly concurrency: number;
   /** A number that selects other losses for the same seed. It has no flag. */
   readonly lossVariant?: number;
+  /** Whether a stage's task fixes the options, so that no finding suggests others. */
+  readonly isStage?: true;
 }
 
 /** A run under virtual time. */
@@ -51,6 +53,14 @@ export const boundOf = (bound: number | "unbounded"): number =>
  */
 export const minNodeCount = ({ maxFailed }: RunOptions): number =>
   typeof maxFailed === "number" ? 2 * maxFailed + 1 : 1;
+
+/** Maelstrom's wait before the final reads, in seconds. */
+const DEFAULT_CONVERGENCE = 10;
+
+/** Returns the time between the end of the faults and the final reads. */
+export const convergenceSeconds = (
+  { convergesWithinSeconds }: { readonly convergesWithinSeconds?: number },
+): number => convergesWithinSeconds ?? DEFAULT_CONVERGENCE;
 
 /** The folder for a node's files, relative to its working directory. */
 export const DATA_FOLDER = "data";

@@ -340,6 +340,18 @@ export const OPTION_TABLE = {
         "fault, in runs with a fast network and fast disks",
     },
   }),
+  convergesWithinSeconds: option({
+    name: "converges-within",
+    role: "check",
+    group: "Checks",
+    flag: optional(number("positive", {
+      value: "S",
+      help: "wait S seconds between the last request or fault and the final " +
+        "reads, in which the nodes must agree",
+      default: 10,
+      defaultText: "10",
+    })),
+  }),
   failoverWithinSeconds: option({
     name: "failover-within",
     role: "check",

@@ -6,7 +6,7 @@
 import { RealScheduler, type Scheduler } from "../clock/scheduler.ts";
 import { type FaultInjector } from "./fault_injector.ts";
 import { type Interpreter, type PhasePace } from "./interpreter.ts";
-import { type RunOptions } from "../options/run_options.ts";
+import { convergenceSeconds, type RunOptions } from "../options/run_options.ts";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
 import {
   type Generator,
@@ -22,8 +22,8 @@ import {
 import { recheckData } from "./recheck.ts";
 import { type RunEnvironment } from "./environment.ts";
 
-/** Seconds between the end of the faults and the final operations. */
-const RECOVERY = 10;
+/** The longest time for a round of final operations, in ms. */
+const FINAL_TIME_LIMIT = 10_000;
 /** The seconds that the final operations usually take at most. */
 const FINAL_PHASE = 2;
 
@@ -73,7 +73,9 @@ export async function load(
   if (idle > 0) await sleep(scheduler, idle);
 
   const durationMs = planMainPhase(run);
-  const finalMs = spec.finalGenerator ? 1000 * (RECOVERY + FINAL_PHASE) : 0;
+  const finalMs = spec.finalGenerator
+    ? 1000 * (convergenceSeconds(options) + FINAL_PHASE)
+    : 0;
   world.onPlan?.(scheduler.now() + durationMs + finalMs);
   if (driver !== undefined) {
     progress.mainOperations = await driver.run({
@@ -162,21 +164,22 @@ function runRandomOperations(
 
 /** Lets the nodes recover, and then runs the workload's final operations. */
 async function runFinalPhase(
-  { world: { scheduler, meter }, spec, interpreter, faults }: ReadyRun,
+  { options, world: { scheduler, meter }, spec, interpreter, faults }: ReadyRun,
   generator: Generator,
 ): Promise<void> {
-  const endIdle = meter?.beginIdle(scheduler.now(), RECOVERY);
-  await sleep(scheduler, RECOVERY * 1000);
+  const wait = convergenceSeconds(options);
+  const endIdle = meter?.beginIdle(scheduler.now(), wait);
+  await sleep(scheduler, wait * 1000);
   endIdle?.();
   faults.closeAfterRecovery();
   const pace = {
     gap: spec.finalGap ?? (() => 1),
-    timeLimitMs: spec.finalTimeLimit ?? RECOVERY * 1000,
+    timeLimitMs: spec.finalTimeLimit ?? FINAL_TIME_LIMIT,
   };
   await interpreter.phase(generator, pace);
   const again = spec.lookAgain?.(interpreter.history);
   if (again) {
-    await sleep(scheduler, RECOVERY * 1000);
+    await sleep(scheduler, wait * 1000);
     await interpreter.phase(again, pace);
   }
 }
@@ -189,7 +192,7 @@ async function repeatReads(
   const reads = new RepeatedReads(invocations);
   await interpreter.phase(reads, {
     gap: reads.gap,
-    timeLimitMs: RECOVERY * 1000,
+    timeLimitMs: FINAL_TIME_LIMIT,
   });
   return reads.unanswered;
 }

@@ -101,7 +101,8 @@ function repeatChecks(
       asMaelstrom: asMaelstrom([combined]),
     }),
     ...checks,
-    ...result.appliedChecks && { appliedChecks: checks.appliedChecks },
+    ...result.appliedChecks &&
+      { appliedChecks: { ...result.appliedChecks, ...checks.appliedChecks } },
     stories: undefined,
     ...reported(replaceFindings(result, before, findings)),
   };

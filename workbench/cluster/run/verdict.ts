@@ -37,6 +37,7 @@ import {
   idleDisturbanceNotes,
   weakPartitionNotes,
 } from "./verdict/mild_faults.ts";
+import { withLatenessRemarks } from "./verdict/lateness.ts";
 import { stopNotes } from "./verdict/stop_notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
@@ -90,13 +91,21 @@ export function evaluateRun(
     ...aborted,
     ...hasAssertion ? findingsOf(combined).filter(isViolation) : [],
     ...replies.leading,
-    ...isUnfinished
-      ? []
-      : violationsFirst(findingsOf(combined)).filter((finding) =>
+    ...isUnfinished ? [] : withLatenessRemarks(
+      violationsFirst(findingsOf(combined)).filter((finding) =>
         error === undefined || survivesAbort(finding)
       ),
+      history,
+      options,
+    ),
     ...replies.trailing,
   ]);
+  const appliedChecks = options.convergesWithinSeconds === undefined
+    ? checks.appliedChecks
+    : {
+      ...checks.appliedChecks,
+      "converges-within": Number(spec.finalGenerator !== undefined),
+    };
   const net = journal.stats(checks.operations);
   const figures = meter && figuresOfRun({ ...checks, net }, history, meter);
   return {
@@ -120,7 +129,7 @@ export function evaluateRun(
     operations: checks.operations,
     faultCounts,
     ...missingFaults.length > 0 && { missingFaults },
-    ...checks.appliedChecks && { appliedChecks: checks.appliedChecks },
+    ...appliedChecks && { appliedChecks },
     ...report,
     failures: summarizeFailures(history, spec.neverOk),
     notes: [

@@ -67,7 +67,8 @@ export function runWith(
   program: string,
   seed: string,
 ): SimulatedRun {
-  return parseRun([...flags.split(" "), "--program", program, "--seed", seed]);
+  const words = [...flags.split(" "), "--program", program, "--seed", seed];
+  return { ...parseRun(words), isStage: true };
 }
 
 /** Returns the flags with which a stage's benchmark is simulated. */

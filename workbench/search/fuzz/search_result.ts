@@ -6,12 +6,13 @@
  */
 import { type AppliedChecks } from "@glomers/checkers/run";
 import { type FaultStep } from "@glomers/cluster/faults";
+import { type Reach } from "../reach.ts";
 
 /** The lowest and the highest value of a setting. */
 export type Range = readonly [min: number, max: number];
 
 /** The totals of a search. */
-export interface Totals {
+export interface Totals extends Reach {
   runs: number;
   /**
    * The number of runs whose history was checked completely and had no anomaly.

@@ -7,6 +7,7 @@ import type { Explanation } from "@glomers/analysis/explanation";
 import type { Finding } from "@glomers/checkers/findings";
 import type { RunFigures, TestResult } from "@glomers/cluster";
 import type { SearchNotes, Totals } from "../fuzz/search_result.ts";
+import type { Reach } from "../reach.ts";
 import type { SimulateOptions } from "./option_types.ts";
 
 // The manual documents these fields with the commands' `--json`.
@@ -19,7 +20,7 @@ type RunFields =
     TestResult,
     "operations" | "net" | "notes" | "missingFaults" | "asMaelstrom"
   >
-  & Pick<Totals, "uncaughtExceptions">
+  & Pick<Totals, "uncaughtExceptions" | keyof Reach>
   & {
     /** The figures. In a run without operations, `msgsPerOp` is NaN. */
     readonly figures: RunFigures & { readonly msgsPerOp: number };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { ReachCounter } from "../reach.ts";
 import { type History } from "@glomers/checkers/history";
 import {
   type Exercised,
@@ -322,8 +323,11 @@ async function simulateOne(
     });
   }
   const { figures, net, notes } = runner.latest!;
+  const reach = new ReachCounter();
+  reach.add(verdict.reach);
   return {
     seed,
+    ...reach.totals,
     figures: { msgsPerOp: NaN, ...figures! },
     operations: verdict.operations,
     net,

@@ -14,6 +14,7 @@ import { fingerprint, LiveDocument, trace } from "@glomers/store/document";
 import { FailureWatcher } from "../watchers/failure_watcher.ts";
 import { LimitWatcher } from "../watchers/limit_watcher.ts";
 import { EventRecorder } from "./run_events.ts";
+import { ReachWatcher } from "../watchers/reach_watcher.ts";
 import { StoreCounter } from "../watchers/store_counter.ts";
 import { StormDetector } from "../watchers/storm_detector.ts";
 import { type PortableJob, type Verdict, verdictOf } from "../verdict.ts";
@@ -54,6 +55,7 @@ export async function runJob(
   const stores = want === "figures" || want === "basic-figures"
     ? new StoreCounter()
     : undefined;
+  const reach = new ReachWatcher(run.nodeIds);
   const options = new Map<string, OptionRange>();
   const simulation = await simulate({
     ...host,
@@ -65,7 +67,9 @@ export async function runJob(
     keepJournal: want === "trace",
     watch: (history, check) => failures?.watch(history, check),
     onOption: (name, range) => options.set(name, range),
+    onHandler: reach.onHandler,
     onMessage(event) {
+      reach.onMessage(event);
       recorder?.settings.onMessage(event);
       document?.onMessage(event);
       loops?.onMessage(event);
@@ -86,6 +90,7 @@ export async function runJob(
       host.onNodeRun?.(node, time);
     },
     log(node, text, time) {
+      reach.onLog(text);
       host.log?.(node, text, time);
       recorder?.settings.log(node, text, time);
     },
@@ -96,6 +101,7 @@ export async function runJob(
     : undefined;
   const verdict: Verdict = {
     ...verdictOf(simulation),
+    reach: reach.reach,
     ...faultPlan && options.size > 0 &&
       { nodeOptions: Object.fromEntries(options) },
     ...recorder &&

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { convergenceSeconds } from "@glomers/cluster/options";
 import {
   isMessageStorm,
   type SeedProgress,
@@ -11,8 +12,6 @@ import { messageLimit } from "../watchers/message_limit.ts";
 import { type SeedJob } from "../verdict.ts";
 import { type SeedPoolOptions } from "./options.ts";
 
-/** The virtual time that follows the requests of most runs, in seconds. */
-const RECOVERY_SECONDS = 10;
 /** The share of the limit that passes between two restarts, which read `/proc`. */
 const PRECISION = 1 / 20;
 /** The time that the host of a process gets to name a stuck node, in seconds. */
@@ -38,7 +37,8 @@ function hasAdvanced(
   const seconds = (after.time - before.time) / 1000;
   if (isMessageStorm(after, 0)) {
     const rate = (after.messages - before.messages) / seconds;
-    return rate * (run.timeLimitSeconds + RECOVERY_SECONDS) < messageLimit(run);
+    return rate * (run.timeLimitSeconds + convergenceSeconds(run)) <
+      messageLimit(run);
   }
   // All processes start and answer `init` at the same virtual instant.
   return seconds > 0 || run.isExecutable === true;

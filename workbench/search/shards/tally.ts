@@ -16,6 +16,7 @@ import {
 } from "@glomers/checkers/run";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { type Reach, ReachCounter, type ShardReach } from "../reach.ts";
 import { counted } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
 import { type RunOptions } from "@glomers/cluster/options";
@@ -99,6 +100,8 @@ export interface TallyFile extends UncaughtCount {
   readonly missingFaults?: Readonly<Record<string, number>>;
   /** How often each requested check applied in all seeds. */
   readonly appliedChecks?: AppliedChecks;
+  /** What the seeds reached. Files from before 1.8.0 do not have this field. */
+  readonly reach?: ShardReach;
   /**
    * Where the shard ran. Files from earlier releases do not have this field.
    */
@@ -121,6 +124,8 @@ export class Tally {
   readonly #examples: Example[] = [];
   readonly #missingFaults = new Map<string, number>();
   #applied: AppliedChecks | undefined;
+  /** What the seeds reached, unless a merged file did not record it. */
+  #reach: ReachCounter | undefined = new ReachCounter();
   #operations = 0;
   #messages = 0;
   #unreproduced = 0;
@@ -142,6 +147,7 @@ export class Tally {
   ): Promise<string | undefined> {
     const { valid, kinds, operations, messages } = verdict;
     this.#applied = addApplied(this.#applied, verdict.appliedChecks);
+    this.#reach?.add(verdict.reach);
     this.#operations += operations;
     this.#messages += messages;
     this.#uncaught += verdict.uncaughtExceptions ?? 0;
@@ -231,6 +237,8 @@ export class Tally {
         merged.#countMissing(kind, seeds);
       }
       merged.#applied = addApplied(merged.#applied, file.appliedChecks);
+      if (file.reach) merged.#reach?.merge(file.reach);
+      else merged.#reach = undefined;
       merged.#operations += file.operations;
       merged.#messages += file.messages;
       merged.#uncaught += file.uncaughtExceptions ?? 0;
@@ -355,6 +363,13 @@ export class Tally {
     ].join("\n");
   }
 
+  /** What the seeds of a simulation have reached, if none failed. */
+  get reach(): Reach | undefined {
+    return this.hasFailed || this.search.command === "soak"
+      ? undefined
+      : this.#reach?.totals;
+  }
+
   toJSON(): TallyFile {
     return {
       search: this.search,
@@ -367,6 +382,7 @@ export class Tally {
       ...this.#uncaught > 0 && { uncaughtExceptions: this.#uncaught },
       ...this.#unreproduced > 0 && { unreproduced: this.#unreproduced },
       ...this.#applied && { appliedChecks: this.#applied },
+      ...this.#reach && { reach: this.#reach.shard },
       ...this.#missingFaults.size > 0 &&
         { missingFaults: Object.fromEntries(this.#missingFaults) },
     };

@@ -3,7 +3,10 @@
  *
  * @module
  */
-import { type SimulatedRun } from "@glomers/cluster/options";
+import {
+  convergenceSeconds,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 
 /** The number of messages that the nodes may send in even the smallest run. */
 export const MIN_MESSAGE_LIMIT = 300_000;
@@ -14,10 +17,12 @@ export const MIN_MESSAGE_LIMIT = 300_000;
 const MESSAGES_PER_PAIR = 8;
 
 /** Returns the number of messages that the nodes may send in a stage's run. */
-export const messageLimit = (
-  { nodeIds, rate, timeLimitSeconds }: SimulatedRun,
-): number =>
-  Math.max(
-    MIN_MESSAGE_LIMIT,
+export function messageLimit(run: SimulatedRun): number {
+  const { nodeIds, rate, timeLimitSeconds } = run;
+  // Periodic messages go on during a longer wait before the final reads.
+  const stretch = Math.max(1, convergenceSeconds(run) / convergenceSeconds({}));
+  return Math.max(
+    MIN_MESSAGE_LIMIT * stretch,
     MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimitSeconds,
   );
+}

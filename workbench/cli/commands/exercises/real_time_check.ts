@@ -54,6 +54,7 @@ const testOf = (
   { invocation }: CheckSettings,
 ): TestOptions => ({
   ...parseTestOptions([...flags.split(" "), "--bin", program]),
+  isStage: true,
   ...invocation,
 });
 

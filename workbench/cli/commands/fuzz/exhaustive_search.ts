@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { ReachCounter } from "@glomers/search/reach";
+import { reachRows } from "../../terminal/summary.ts";
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { ExhaustiveSearch, type SearchSpace } from "@glomers/search/fuzz";
 import { loadWorkload } from "@glomers/cluster/user-modules";
@@ -73,6 +75,7 @@ export async function searchExhaustively(
   let runs = 0;
   let appliedChecks: AppliedChecks | undefined;
   let uncaughtExceptions = 0;
+  const reach = new ReachCounter();
   const isStopped = () => !progress.allows(runs + 1);
   for await (
     const [, verdict] of untilInterrupted(
@@ -81,6 +84,7 @@ export async function searchExhaustively(
     )
   ) {
     runs++;
+    reach.add(verdict.reach);
     appliedChecks = addApplied(appliedChecks, verdict.appliedChecks);
     uncaughtExceptions += verdict.uncaughtExceptions ?? 0;
     progress.show(
@@ -103,12 +107,14 @@ export async function searchExhaustively(
     levels,
     complete: isComplete,
     appliedChecks,
+    ...reach.totals,
     ...uncaughtExceptions > 0 && { uncaughtExceptions },
   };
   if (failure === undefined) {
     const count = countOf(total("schedules"), "schedule");
     const time = `(${seconds.toFixed(1)} s)`;
     const lines = levels.map((level) => formatLevel(level, bounds));
+    lines.push(...reachRows(fields, context.options.verbose));
     if (appliedChecks) {
       lines.push(`In all schedules, ${describeApplied(appliedChecks)}.`);
     }

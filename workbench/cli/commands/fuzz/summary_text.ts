@@ -12,7 +12,7 @@ import {
 } from "@glomers/search/fuzz";
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
-import { row } from "../../terminal/summary.ts";
+import { reachRows, row } from "../../terminal/summary.ts";
 import { describeApplied, SCRIPTED_KINDS } from "@glomers/checkers/run";
 
 function formatRange([min, max]: Range = [0, 0]): string {
@@ -38,7 +38,7 @@ function formatRequests({ requests }: Totals): string {
 }
 
 /** Formats the totals of a random search as rows of a summary. */
-export function formatTotals(totals: Totals): string[] {
+export function formatTotals(totals: Totals, verbose?: boolean): string[] {
   const { runs, validRuns, failedRuns, ranges, runsWith } = totals;
   const steps: Partial<Record<string, number>> = totals.steps;
   const faults = [
@@ -65,6 +65,7 @@ export function formatTotals(totals: Totals): string[] {
     ...row("runs", [format(runs), ...outcomes].join("; ")),
     ...row("requests", formatRequests(totals)),
     ...row("messages", format(totals.messages)),
+    ...reachRows(totals, verbose),
     ...row(
       "nodes",
       `${formatRange(ranges.nodes)}, with ${

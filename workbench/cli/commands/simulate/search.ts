@@ -22,6 +22,7 @@ import { type WorkloadAdvice } from "../../missing_workload.ts";
 import { printResult } from "../../terminal/output.ts";
 import { Progress } from "@glomers/terminal/streams";
 import { formatNotes, TIMING_ADVICE } from "../../terminal/run_text.ts";
+import { reachRows } from "../../terminal/summary.ts";
 import { formatSpreads } from "../../terminal/sweep_text.ts";
 import { type SimulateOptions } from "./options.ts";
 
@@ -147,6 +148,8 @@ export async function search(
       `Only the first ${MEASURED_SEEDS} seeds are measured, to keep the search fast.`,
     );
   }
+  const reached = reachRows(tally.reach, verbose);
+  if (reached.length > 0) inform(reached.join("\n"));
   printResult(options, {
     title: "simulate",
     summary: {
@@ -156,9 +159,11 @@ export async function search(
         findings.map((finding) => ({ ...findingToJson(finding), seed }))
       ),
       figures,
+      ...tally.reach,
       ...advice,
       interrupted: signal.aborted || undefined,
       ...tally.toJSON(),
+      reach: undefined, // Only a shard's file needs this form.
     },
     text: [...withheld, tally.summary()].join("\n").trim(),
     findings: examples.at(0)?.findings,

@@ -42,13 +42,22 @@ export interface TypeScriptSettings {
   readonly aroundReceive?: SimulatedOptions["aroundReceive"];
   /** Called when a TypeScript node reads a numeric option. */
   readonly onOption?: SimulatedOptions["onOption"];
+  /** Called when a TypeScript node registers a handler. */
+  readonly onHandler?: SimulatedOptions["onHandler"];
 }
 
 export async function typeScriptLauncher(
   program: Program | LoadedProgram,
   world: VirtualWorld,
-  { onStateStep, onActivation, locals, onNodeRun, aroundReceive, onOption }:
-    TypeScriptSettings,
+  {
+    onStateStep,
+    onActivation,
+    locals,
+    onNodeRun,
+    aroundReceive,
+    onOption,
+    onHandler,
+  }: TypeScriptSettings,
 ): Promise<Launcher> {
   const { run, scheduler, logBudget } = world;
   const states = onStateStep && "withVariables" in program
@@ -78,6 +87,7 @@ export async function typeScriptLauncher(
         onRun: () => onNodeRun?.(id, scheduler.now()),
         aroundReceive,
         onOption,
+        onHandler,
         observer: world.observerOf(id),
       }, events);
     },

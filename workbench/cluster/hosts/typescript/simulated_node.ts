@@ -54,6 +54,7 @@ export interface SimulatedOptions extends ClockOptions {
   readonly aroundReceive?: (packet: Packet, receive: () => void) => void;
   /** Called when the program reads a numeric option. */
   readonly onOption?: Runtime["onOption"];
+  readonly onHandler?: Runtime["onHandler"];
   /** Starts to record the variables of a new incarnation. */
   readonly record?: () => IncarnationRecorder;
 }
@@ -343,6 +344,7 @@ export class SimulatedNode implements NodeHost {
       log,
       warn,
       onOption: this.options.onOption,
+      onHandler: this.options.onHandler,
       reveal: (kind, state) => {
         if (isAlive()) this.options.observer?.revealed(kind, state);
       },

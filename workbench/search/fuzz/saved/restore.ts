@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { basename } from "pathe";
 import {
   type FaultKind,
@@ -11,6 +12,7 @@ import {
   FOCUSES,
 } from "@glomers/cluster/faults";
 import {
+  convergenceSeconds,
   defaultsOf,
   fromStoredNames,
   latencies,
@@ -115,11 +117,27 @@ function describe(row: OptionRow, value: unknown): string {
 const differ = (a: unknown, b: unknown): boolean =>
   canonicalJson(a ?? false) !== canonicalJson(b ?? false);
 
+/** A failure keeps its wait, unless the search allows the nodes more time. */
+function longerWait(
+  saved: Partial<SimulatedRun>,
+  base: SimulatedRun,
+): number | undefined {
+  const own = saved.convergesWithinSeconds;
+  const given = base.convergesWithinSeconds;
+  return given !== undefined &&
+      given > convergenceSeconds(saved)
+    ? given
+    : own;
+}
+
 function ownChecksOf(
   { checks }: SavedFailure,
   { base }: SearchSpace,
 ): string[] {
-  const saved: Partial<SimulatedRun> = checks ?? {};
+  const saved: Partial<SimulatedRun> = {
+    ...checks,
+    convergesWithinSeconds: longerWait(checks ?? {}, base),
+  };
   const general = CHECK_ROWS
     .filter(({ key }) =>
       saved[key] !== undefined && differ(saved[key], base[key])
@@ -178,6 +196,7 @@ function runOf(
     ...!checksLiveness && defaultsOf(OCCASIONAL_CHECKS),
     failoverWithinSeconds: undefined,
     ...checks && valuesOf(CHECK_ROWS, ({ key }) => options[key]),
+    convergesWithinSeconds: longerWait(options, base),
     own: { ...base.own, ...checks?.own, ...Object.fromEntries(chosen) },
     faultScript: { file: "", steps },
   };

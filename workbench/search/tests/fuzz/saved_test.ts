@@ -164,3 +164,29 @@ Deno.test("a plan of a retired technique repeats its faults only through the sav
   assert.equal(drawsOtherFaults({ ...saved, scripted: undefined }), true);
   assert.equal(drawsOtherFaults({ ...ordinary, scripted: undefined }), false);
 });
+
+Deno.test("a saved failure keeps its wait, unless the search allows a longer one", () => {
+  const waitOf = (
+    convergesWithinSeconds: number | undefined,
+    flags: string,
+  ) => {
+    const text = formatSavedFailure({
+      ...saved,
+      checks: { own: {}, convergesWithinSeconds },
+    });
+    const { jobs } = restoreFailure(
+      parseSavedFailure(text, "f.json"),
+      spaceOf(CLAIMS + flags),
+    );
+    return jobs[0].run.convergesWithinSeconds;
+  };
+  assert.deepEqual(
+    [
+      waitOf(30, ""),
+      waitOf(30, " --converges-within 20"),
+      waitOf(undefined, " --converges-within 60"),
+      waitOf(undefined, ""),
+    ],
+    [30, 30, 60, undefined],
+  );
+});
