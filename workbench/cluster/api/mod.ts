@@ -56,3 +56,4 @@ export {
   type RunFigures,
 } from "../run/figures/run_figures.ts";
 export { situationsIn } from "../hosts/output/situations.ts";
+export { suggestsWaiting } from "../run/verdict/lateness.ts";

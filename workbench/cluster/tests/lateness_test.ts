@@ -81,3 +81,10 @@ Deno.test("lateness: a workload without final reads says that the wait never app
   );
   assert.deepEqual(appliedChecks, { "converges-within": 0 });
 });
+
+Deno.test("lateness: no wait is suggested for adds that a kill may have taken", async () => {
+  const flags = "--nemesis kill --nemesis-interval 1 -w g-counter -- --counter";
+  const killed = await simulate(runOf(flags), slow());
+  assert.equal(killed.findings[0].type, "wrong");
+  assert.doesNotMatch(remarksOf(killed), /--converges-within/);
+});

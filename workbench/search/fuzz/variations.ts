@@ -121,7 +121,8 @@ export function describeUnvaried(
 /** `--vary`, which may be repeated. */
 export const varyFlag: Flag<readonly Variation[]> = {
   value: "OPTION=VALUES",
-  help: "vary an option of the node over a range (`timeout=100..1000`) or a " +
+  help:
+    "add `--OPTION VALUE` to the node's arguments, and vary it over a range (`timeout=100..1000`) or a " +
     "list (`mode=push,pull`), or turn a switch on and off (`eager`); may be " +
     "repeated",
   default: [],

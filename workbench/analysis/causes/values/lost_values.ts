@@ -10,6 +10,7 @@ import {
   token,
   traitsOf,
 } from "@glomers/checkers/findings";
+import { suggestsWaiting } from "@glomers/cluster";
 import { lessonFor } from "@glomers/lessons/links";
 import { type RunDocument } from "../../run/document.ts";
 import { lostValueOf } from "../protocol/lost_value.ts";
@@ -39,6 +40,7 @@ export function explainLostValue(run: RunDocument, finding: Finding): Finding {
   const remark = cause === undefined || kind !== focus.kind
     ? neverSentRemark(trace)
     : undefined;
+  const hasArrived = kind === "ignored" || kind === "discarded";
   return {
     ...finding,
     // Keep the headline of a `missing` finding, because it covers all the
@@ -47,7 +49,9 @@ export function explainLostValue(run: RunDocument, finding: Finding): Finding {
     cause: cause && { ...cause, ...lesson && { lesson } },
     steps: timelineOf(trace, kind, focus),
     remarks: [
-      ...finding.remarks ?? [],
+      ...(finding.remarks ?? []).filter((each) =>
+        !hasArrived || !suggestsWaiting(each)
+      ),
       ...remark?.remarks ?? [],
     ],
     facts: [

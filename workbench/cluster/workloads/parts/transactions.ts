@@ -44,7 +44,7 @@ export const txnFlags = {
     anywhere: true,
   }),
   "check-convergence": toggle(
-    "require all clients to read the same values 10 s after the last fault",
+    "add final reads, in which all clients must read the same values",
   ),
 };
 
