@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [static, evidence, searches, processes, windows, tests]
+        job: [static, evidence, searches, processes, tests]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -67,8 +67,8 @@ jobs:
       - run: ./run.sh --time-limit 4
       - run: ./run.sh test
 
-  # This job has not run yet either. The job `windows` above uses Wine.
-  real-windows:
+  # This job has not run yet either. It replaces the job of .ci/run that uses Wine.
+  windows:
     runs-on: windows-latest
     continue-on-error: true
     timeout-minutes: 60

@@ -94,7 +94,12 @@ Deno.test("CI: the script and GitHub's workflow both run every job", () => {
   );
   const jobs = script.match(/(?<=^job_)\w+/gm) ?? assert.fail("no jobs");
   assert.deepEqual(/^all_jobs=\((.*)\)/m.exec(script)?.[1].split(" "), jobs);
-  assert.deepEqual(/ job: \[(.*)\]/.exec(workflow)?.[1].split(", "), jobs);
+  // GitHub has a real Windows, and so needs no Wine.
+  assert.match(workflow, /^ {2}windows:\n {4}runs-on: windows-/m);
+  assert.deepEqual(
+    / job: \[(.*)\]/.exec(workflow)?.[1].split(", "),
+    jobs.filter((job) => job !== "windows"),
+  );
 });
 
 Deno.test(
