@@ -21,8 +21,9 @@ export {
   ProgramError,
   type SourcePosition,
 } from "../hosts/typescript/loader/program_error.ts";
+export { LIBRARY_NAMES } from "../hosts/typescript/loader/library_names.ts";
 export {
-  LIBRARY_NAMES,
   simulatedLibrary,
 } from "../hosts/typescript/loader/simulated_library.ts";
+export { specifiersIn } from "../hosts/typescript/loader/typescript_syntax.ts";
 export { stripTypes } from "../hosts/typescript/loader/strip_types.ts";

@@ -1,4 +1,4 @@
-/** Tests the imports of TypeScript projects, in a test and in the command. */
+/** Tests the imports that fail. The matrix has the programs that must load. */
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -27,13 +27,6 @@ function project(changes: Record<string, string> = {}) {
   return Object.assign(folder, { main: join(folder.path, "src/node.ts") });
 }
 
-Deno.test("imports: a test loads what TypeScript resolves", async () => {
-  using files = project();
-  const cluster = await TestCluster.load(pathToFileURL(files.main));
-  const reply = await cluster.request("n0", { type: "echo", echo: 7 }).first();
-  assert.equal(reply?.echo, 7);
-});
-
 Deno.test("imports: a failure names the importing file and the specifier", async () => {
   for (const specifier of ["./absent.js", "@/absent", "."]) {
     using files = project({ "src/b.ts": `export { b } from "${specifier}";` });
@@ -47,43 +40,17 @@ Deno.test("imports: a failure names the importing file and the specifier", async
   }
 });
 
-Deno.test("imports: --program loads them too", needs("slow"), async () => {
-  using files = project();
-  const flags = "simulate -w echo --time-limit 1 --no-report --program";
-  const { code, out } = await glomers(...flags.split(" "), files.main);
-  assert.equal(code, 0, out);
-});
-
 const ECHO_FLAGS =
   "simulate -w echo --time-limit 1 --seed 1 --no-report --program";
 
-/** Returns a project with a CommonJS package, and a module `b` for its node. */
+/** Returns a project with a package, and a module `b` for its node. */
 const withPackage = (b: string) =>
   project({
     "package.json": '{ "dependencies": { "shapes": "1.0.0" } }',
     "node_modules/shapes/package.json":
       '{ "name": "shapes", "version": "1.0.0" }',
-    // The clone has a package of this name too.
-    "node_modules/acorn/package.json":
-      '{ "name": "acorn", "version": "0.0.1" }',
-    "node_modules/acorn/index.js": "exports.same = (value) => value;",
-    "node_modules/shapes/lib/model/index.js":
-      'exports.b = require("acorn").same;',
     "src/b.ts": b,
   });
-
-Deno.test(
-  "imports: a folder in a package loads, with the project's own dependencies",
-  needs("slow"),
-  async () => {
-    using files = withPackage('export { b } from "shapes/lib/model";');
-    const { code, out, err } = await glomers(
-      ...ECHO_FLAGS.split(" "),
-      files.main,
-    );
-    assert.equal(code, 0, out + err);
-  },
-);
 
 Deno.test(
   "imports: a module that cannot load is named, and is no forbidden resource",

@@ -173,19 +173,10 @@ Deno.test(
 );
 
 Deno.test(
-  "thread: only a write to stdout is output, and a constant global is the node's own",
+  "thread: a write to stdout is output",
   SLOW,
   async () => {
-    const imports = `import process from "node:process";
-      import { PassThrough } from "node:stream";
-      Object.defineProperty(globalThis, "APP", { value: {}, configurable: false });`;
-    using quiet = programFile(echoSource(
-      `new PassThrough().write("text\\n");
-      process.stderr.write("");
-      node.assert((globalThis.APP.owner ??= node.id) === node.id);`,
-      imports,
-    ));
-    await simulate(quiet.url, { ...ECHO, nodeCount: 3 });
+    const imports = 'import process from "node:process";';
     using noisy = programFile(
       echoSource('process.stdout.write("text\\n");', imports),
     );

@@ -66,8 +66,7 @@ Deno.test("internal errors: a worker that cannot start gives no verdict", async 
   const setup = {
     module: `${folder.path}/worker.js`,
     flags: [],
-    aliases: [],
-    copies: new Map(),
+    planOf: () => Promise.resolve(undefined),
   };
   const worker = new SeedProcess(
     setup,

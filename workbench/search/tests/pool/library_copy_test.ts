@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
+import { specifiersIn } from "@glomers/cluster/loader";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { journalLine, type StateStep } from "@glomers/cluster";
@@ -15,7 +16,11 @@ import {
 } from "@glomers/test-support/system";
 import { findDependencies } from "../../pool/dependencies.ts";
 import { loadFile } from "../../in_process/load_file.ts";
-import { findChangedCopy, originalOf } from "../../pool/library_copy.ts";
+import {
+  filesOfUnchangedCopy,
+  findChangedCopy,
+} from "../../program/library_copy.ts";
+import { LIBRARY_FOLDER, planImports } from "../../program/import_plan.ts";
 import { loadProgramFile } from "../../program/program_file.ts";
 
 type Files = Record<string, string>;
@@ -74,12 +79,11 @@ async function runEcho(imports: string, library: Files) {
     "main.ts": `${imports}\n${ECHO}`,
   });
   const main = `${folder.path}/main.ts`;
-  const { aliases, copies } = await findDependencies(
+  const { planOf } = await findDependencies(
     [main],
     `${INSTALLATION}deno.json`,
   );
-  const nodeFile = copies.get(main)?.nodeFile;
-  const program = await loadProgramFile(main, undefined, { aliases, nodeFile });
+  const program = await loadProgramFile(main, undefined, await planOf(main));
   const options = parseTestOptions(`--bin - --seed s ${FLAGS}`.split(" "));
   const journal: string[] = [];
   const logs: string[] = [];
@@ -126,8 +130,8 @@ Deno.test("library copy: only a copy without any edit stands for the original", 
     using folder = folderWith(copyWith({ [name]: ";" }, "\r\n"));
     const entry = `${folder.path}/helper/maelstrom.ts`;
     assert.equal(
-      originalOf(entry, original),
-      name ? entry : `${original}maelstrom.ts`,
+      filesOfUnchangedCopy(entry, original) === undefined,
+      name !== "",
     );
   }
 });
@@ -141,12 +145,12 @@ Deno.test(
       "main.ts": `import "./helper/maelstrom.ts";\n${ECHO}`,
     });
     const main = `${folder.path}/main.ts`;
-    const { aliases } = await findDependencies(
+    const { planOf } = await findDependencies(
       [main],
       `${INSTALLATION}deno.json`,
     );
     const programs = [
-      await loadProgramFile(main, undefined, { aliases }),
+      await loadProgramFile(main, undefined, await planOf(main)),
       await loadFile(main),
     ];
     for (const program of programs) {
@@ -155,6 +159,98 @@ Deno.test(
     }
   },
 );
+
+/** Returns the names of the programs that keep an unchanged copy in `helper/`. */
+async function keepers(programs: Files, others: Files = {}): Promise<string[]> {
+  using folder = folderWith({ ...copyWith({}), ...others, ...programs });
+  const names: string[] = [];
+  for (const name of Object.keys(programs)) {
+    const { nodeFile, imports, changedCopy } = await planImports(
+      join(folder.path, name),
+      {
+        library: LIBRARY_FOLDER,
+        specifiersOf: (module) => specifiersIn(Deno.readTextFileSync(module)),
+        resolve: (specifier) => specifier,
+        provides: () => false,
+      },
+    );
+    assert.equal(changedCopy, undefined);
+    const isReplaced = imports.some(({ owner }) => owner === "simulator");
+    assert.equal(isReplaced, nodeFile === undefined, programs[name]);
+    if (!isReplaced) names.push(name);
+  }
+  return names;
+}
+
+const FROM = 'from "./helper/maelstrom.ts";';
+
+/** Returns a program for each text, which may use some names of the library. */
+const programsWith = (...texts: string[]): Files =>
+  Object.fromEntries(texts.map((text, index) => [
+    `${index}.ts`,
+    `import { array, ErrorCode, json, KV as Store } ${FROM}\n${text}`,
+  ]));
+
+Deno.test("library copy: a program that might notice a replacement keeps its copy", async () => {
+  const programs = programsWith(
+    "Store.prototype.size = 1;",
+    "Store.count++;",
+    "Object.assign(Store, {});",
+    'Object.defineProperty(json, "a", {});',
+    "const alias = Store; alias.count = 1;",
+    "const shapes = { json }; shapes.json.count = 1;",
+    "const { prototype: methods } = Store;",
+    "export const alias = Store;",
+    "((array) => array(json))(patch);",
+    "patch({ shapes: [json] });",
+    "class Own { static shape = json; }",
+    "ErrorCode.own = 1000;",
+    "ErrorCode.crash++;",
+    "delete ErrorCode.crash;",
+    "[ErrorCode.crash] = [1];",
+    "({ a: ErrorCode.crash } = b);",
+    "for (ErrorCode.crash of [1]);",
+    "new Store().constructor.count = 1;",
+    'new Store()["__proto__"].size = 1;',
+    "Reflect.getPrototypeOf(node).size = 1;",
+    'eval("Store");',
+    "export { Store };",
+    "export default Store;",
+    `export { Raft } ${FROM}`,
+    `export * ${FROM}`,
+    `import * as all ${FROM} all.KV.count = 1;`,
+    'await import("./helper/maelstrom.ts");',
+    'import { KV } from "./helper/rpc/kv.ts"; new KV();',
+    'import "./patch.ts";',
+    "namespace Own { export const a = 1; }",
+  );
+  const others = { "patch.ts": `import { KV } ${FROM} KV.count = 1;` };
+  assert.deepEqual(await keepers(programs, others), Object.keys(programs));
+});
+
+Deno.test("library copy: ordinary programs, the starters and the solutions get the replacement", async () => {
+  const programs = programsWith(
+    "array({ a: [json] }); new Store() instanceof Store;",
+    "class Own extends Store { constructor() { super(); } } // No prototype",
+    "const { a = ErrorCode.crash } = { b: ErrorCode.abort === c };",
+    "const fields = { a: json }; array({ ...fields }); json.test(1);",
+    "((json) => json.count++)({});",
+    'import type { KV } from "./helper/rpc/kv.ts";',
+  );
+  const solutions = "echo unique_ids broadcast counter kafka txn".split(" ");
+  for (
+    const path of [
+      ...solutions.map((name) => `${name}.ts`),
+      ...modulesBelow("exercises/starters/"),
+    ]
+  ) {
+    programs[path.replaceAll("/", "_")] = Deno.readTextFileSync(
+      INSTALLATION + path,
+    )
+      .replaceAll(/"[./]+lib\//g, '"./helper/');
+  }
+  assert.deepEqual(await keepers(programs), []);
+});
 
 Deno.test("library copy: an unrelated class named Node is not a library", () => {
   assert.equal(
@@ -165,9 +261,6 @@ Deno.test("library copy: an unrelated class named Node is not a library", () => 
 
 for (
   const [how, imports, additions] of [
-    ["by path", 'import "./helper/maelstrom.ts";', {
-      "node/node.ts": WRONG_ECHO,
-    }],
     ["for its types", 'import type { Node } from "glomers";', {
       "node/node.ts": WRONG_ECHO,
     }],

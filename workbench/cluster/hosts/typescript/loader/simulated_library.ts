@@ -6,13 +6,6 @@
 import * as library from "@glomers/maelstrom";
 import { MachineAccess } from "../guards/machine_access.ts";
 
-/** The package names of the library. */
-export const LIBRARY_NAMES: readonly string[] = [
-  "glomers",
-  "@glomers/maelstrom",
-  "@gossip-glomers/maelstrom",
-];
-
 /** The library's exports, with a `run` that explains why it cannot be used. */
 export const simulatedLibrary: Readonly<Record<string, unknown>> = Object
   .freeze({

@@ -1,5 +1,6 @@
 /**
- * Finds the syntax that Sucrase accepts but does not translate as Deno does.
+ * Finds the syntax that Sucrase accepts but does not translate as Deno does, and
+ * the imports that it would remove.
  *
  * @module
  */
@@ -62,4 +63,23 @@ function beginsValueNamespace(words: readonly string[], at: number): boolean {
     }
   }
   return false;
+}
+
+/**
+ * Lists the constant specifiers of a module, including those that import only
+ * types. A text that Sucrase cannot parse has none.
+ */
+export function specifiersIn(text: string): string[] {
+  let words: string[];
+  try {
+    words = parse(text, false, true, false).tokens
+      .map(({ start, end }) => text.slice(start, end));
+  } catch {
+    return [];
+  }
+  return words.filter((word, i) =>
+    /^["']/.test(word) &&
+    (words[i - 1] === "from" || words[i - 1] === "import" ||
+      words[i - 1] === "(" && words[i - 2] === "import")
+  ).map((word) => word.slice(1, -1));
 }

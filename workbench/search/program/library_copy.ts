@@ -1,7 +1,5 @@
 /**
- * Compares a program's own copy of the node library with the simulator's. The
- * simulator's library replaces an identical copy, which each worker would
- * otherwise compile, and each node evaluate.
+ * Compares a program's own copy of the node library with the simulator's.
  *
  * @module
  */
@@ -9,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { warn } from "@glomers/terminal";
 
-/** A copy of the library that was edited or comes from another release. */
+/** A copy of the library that each node evaluates. */
 export interface LibraryCopy {
   /** The absolute path of the copy, with a trailing separator. */
   readonly folder: string;
@@ -29,43 +27,43 @@ const ENTRY = "maelstrom.ts";
 const RELATIVE_IMPORT = /(?<=\bfrom ")\.[^"]+(?=";$)/gm;
 
 /**
- * Returns the simulator's `maelstrom.ts` if a file and all that it imports are a
- * copy of it. Otherwise, returns the file.
+ * Returns a file and all that it imports, if they are a copy of the simulator's
+ * `maelstrom.ts`.
  *
  * @param original the simulator's library, with a trailing separator
  */
-export function originalOf(file: string, original: string): string {
-  if (basename(file) !== ENTRY || file.startsWith(original)) return file;
+export function filesOfUnchangedCopy(
+  file: string,
+  original: string,
+): Set<string> | undefined {
+  if (basename(file) !== ENTRY || file.startsWith(original)) return undefined;
   const names = new Set([ENTRY]);
   for (const name of names) {
     const expected = textOf(join(original, name));
     if (!expected || textOf(join(dirname(file), name)) !== expected) {
-      return file;
+      return undefined;
     }
     for (const path of expected.match(RELATIVE_IMPORT) ?? []) {
       names.add(join(dirname(name), path));
     }
   }
-  return join(original, ENTRY);
+  return new Set([...names].map((name) => join(dirname(file), name)));
 }
 
 /**
  * Returns the copy that a program uses, if it differs from the original.
  *
- * @param files the absolute paths of all modules that a program imports
+ * @param files the absolute paths of the program's own modules
  * @param original the simulator's library, with a trailing separator
  */
 export function findChangedCopy(
   files: readonly string[],
   original: string,
 ): LibraryCopy | undefined {
-  const own = files.filter((file) =>
-    !file.startsWith(original) && !file.includes(`${sep}node_modules${sep}`)
-  );
-  for (const nodeFile of own.filter((file) => matches(file, NODE_CLASS))) {
+  for (const nodeFile of files.filter((file) => matches(file, NODE_CLASS))) {
     const top = matches(nodeFile, IMPORT_FROM_SIBLING) ? ".." : ".";
     const folder = join(dirname(nodeFile), top, sep);
-    const members = own.filter((file) => file.startsWith(folder));
+    const members = files.filter((file) => file.startsWith(folder));
     if (!members.some((file) => matches(file, RUNTIME_INTERFACE))) continue;
     const changed = members.filter((file) => {
       const expected = textOf(join(original, relative(folder, file)));
@@ -82,7 +80,7 @@ const matches = (file: string, pattern: RegExp): boolean =>
   pattern.test(textOf(file) ?? "");
 
 /** Returns a file's text with Unix line endings, if the file is readable. */
-function textOf(file: string): string | undefined {
+export function textOf(file: string): string | undefined {
   try {
     return readFileSync(file, "utf8").replaceAll("\r\n", "\n");
   } catch {
