@@ -18,6 +18,7 @@ import { PassThrough } from "node:stream";
 createRequire(import.meta.url)("./package.json");
 new PassThrough().write("not stdout");
 process.stderr.write("");
+Iterator.from([1]).toArray();
 const copy = message("copy", { element: json }, {});
 const seen = new Set<unknown>();
 export default function set(node: Node): void {

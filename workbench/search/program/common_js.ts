@@ -6,8 +6,9 @@
 import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname } from "node:path";
-import { runInThisContext } from "node:vm";
 import { outsideScopes } from "@glomers/cluster/simulation";
+import { defineFunction } from "./define_function.ts";
+import { NOT_SOURCE } from "./import_plan.ts";
 
 type Wrapper = (...parameters: unknown[]) => void;
 
@@ -18,9 +19,9 @@ function compile(filename: string): Wrapper {
   const code = filename.endsWith(".json")
     ? `module.exports=JSON.parse(${JSON.stringify(text)})`
     : text.replace(/^#!/, "//");
-  return runInThisContext(
-    `(function(exports,require,module,__filename,__dirname){${code}\n})`,
-    { filename },
+  return defineFunction(
+    filename,
+    `function(exports,require,module,__filename,__dirname){${code}\n}`,
   );
 }
 
@@ -41,7 +42,7 @@ export function requireOwn(
       return requireShared(specifier);
     }
     const path = requireShared.resolve(specifier);
-    const isOwn = !path.includes("/node_modules/") && /^[./#]/.test(specifier);
+    const isOwn = !NOT_SOURCE.test(path) && /^[./#]/.test(specifier);
     return isOwn ? requireOwn(path, cache) : requireShared(specifier);
   }, requireShared);
   const module = { exports: {} };
