@@ -16,7 +16,7 @@ const DRAW_INTERVAL = 100;
 const WIDTH = 24;
 
 /** Formats a progress bar for a fraction between 0 and 1. */
-export function formatBar(fraction: number): string {
+function formatBar(fraction: number): string {
   const done = Math.floor(WIDTH * fraction);
   return "━".repeat(done) + "─".repeat(WIDTH - done);
 }

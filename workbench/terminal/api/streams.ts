@@ -8,7 +8,7 @@ export {
   showActivity,
   startActivityLine,
 } from "../activity_line.ts";
-export { formatBar, Progress, ProgressLine } from "../progress.ts";
+export { Progress, ProgressLine } from "../progress.ts";
 export {
   guardOutput,
   onOutputFailure,
