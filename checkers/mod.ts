@@ -23,26 +23,33 @@
  * @module
  */
 export { check, type CheckOptions } from "./pipeline/check_history.ts";
-export { type ModelInfo, type ModelOption, models } from "./models/listing.ts";
-export { type Converter, type RecordOrigin } from "./formats/convert.ts";
-export { type FormatInfo, formats } from "./formats/read.ts";
-export { HistoryError } from "./formats/format.ts";
-export { type Assumption } from "./normalize/assumptions.ts";
-export { type MapEntries } from "./normalize/mapping.ts";
+export {
+  type ModelInfo,
+  type ModelOption,
+  models,
+} from "./reading/models/listing.ts";
+export {
+  type Converter,
+  type RecordOrigin,
+} from "./reading/formats/convert.ts";
+export { type FormatInfo, formats } from "./reading/formats/read.ts";
+export { HistoryError } from "./reading/formats/format.ts";
+export { type Assumption } from "./reading/normalize/assumptions.ts";
+export { type MapEntries } from "./reading/normalize/mapping.ts";
 export {
   type ReadHistory,
   readHistory,
   type ReadOptions,
-} from "./normalize/read_history.ts";
+} from "./reading/normalize/read_history.ts";
 export { inspect } from "./pipeline/check_history.ts";
 export { type Inspection } from "./pipeline/inspection.ts";
-export { consistencyModelNames } from "./dependencies/consistency_models.ts";
+export { consistencyModelNames } from "./checks/dependencies/consistency_models.ts";
 export {
   type Call,
   type HistoryModel,
   type Model,
-} from "./linearizability/model.ts";
-export { type Limits } from "./linearizability/search/search.ts";
+} from "./checks/linearizability/model.ts";
+export { type Limits } from "./checks/linearizability/search/search.ts";
 export {
   type Anomaly,
   type Answer,
@@ -51,13 +58,13 @@ export {
   type Evidence,
   type MaelstromVerdict,
   type Validity,
-} from "./result.ts";
+} from "./findings/result.ts";
 export {
   type IsolationLevel,
   type IsolationTable,
   type LevelAnomaly,
   type LevelStatus,
-} from "./txn/levels/table.ts";
+} from "./findings/isolation_table.ts";
 export {
   type Fact,
   type HistoryFact,
@@ -72,4 +79,9 @@ export {
 } from "./findings/finding.ts";
 export { plain, type Sentence, type Token } from "./findings/sentence.ts";
 export { type Story, type StoryStep } from "./findings/stories.ts";
-export { type History, NEMESIS, type Op, type OpType } from "./history.ts";
+export {
+  type History,
+  NEMESIS,
+  type Op,
+  type OpType,
+} from "./history/history.ts";

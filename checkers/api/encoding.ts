@@ -4,13 +4,13 @@
  *
  * @module
  */
-export { CompactHistory } from "../compact/compact_history.ts";
-export { jsonLinesOf } from "../compact/json_lines.ts";
-export { EdnError, parseEdn } from "../formats/edn.ts";
-export { edn } from "../formats/edn_history.ts";
+export { CompactHistory } from "../history/compact/compact_history.ts";
+export { jsonLinesOf } from "../history/compact/json_lines.ts";
+export { EdnError, parseEdn } from "../reading/formats/edn.ts";
+export { edn } from "../reading/formats/edn_history.ts";
 export {
   type EventFields,
   HistoryError,
   type TextFormat,
-} from "../formats/format.ts";
-export { jepsenLog, jepsenText } from "../formats/jepsen_log.ts";
+} from "../reading/formats/format.ts";
+export { jepsenLog, jepsenText } from "../reading/formats/jepsen_log.ts";

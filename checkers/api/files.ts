@@ -4,9 +4,9 @@
  *
  * @module
  */
-export { type Converter } from "../formats/convert.ts";
-export { withFileLines } from "../formats/merge.ts";
-export { type Chunks, type FilePart } from "../formats/read.ts";
+export { type Converter } from "../reading/formats/convert.ts";
+export { withFileLines } from "../reading/formats/merge.ts";
+export { type Chunks, type FilePart } from "../reading/formats/read.ts";
 export {
   type Contents,
   contentsOf,
@@ -15,5 +15,5 @@ export {
   parseFiles,
   type ParseOptions,
 } from "../pipeline/contents.ts";
-export { converterStarter } from "../normalize/converter_starter.ts";
-export { DATABASES, validateMapEntry } from "../normalize/mapping.ts";
+export { converterStarter } from "../reading/normalize/converter_starter.ts";
+export { DATABASES, validateMapEntry } from "../reading/normalize/mapping.ts";

@@ -14,8 +14,8 @@ export {
   type Pair,
   pairs,
   who,
-} from "../history.ts";
-export { underMaelstromRules } from "../maelstrom_rules.ts";
+} from "../history/history.ts";
+export { underMaelstromRules } from "../checks/maelstrom_rules.ts";
 export {
   type Anomaly,
   type AnomalyCounts,
@@ -39,9 +39,9 @@ export {
   verdictName,
   withStricterFindings,
   worst,
-} from "../result.ts";
+} from "../findings/result.ts";
 export {
   describeLevelAnomalies,
   type IsolationTable,
   withoutPassedLevels,
-} from "../txn/levels/table.ts";
+} from "../findings/isolation_table.ts";

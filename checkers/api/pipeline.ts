@@ -10,11 +10,14 @@ export {
   friendly,
   ruledOut,
   weakerThan,
-} from "../dependencies/consistency_models.ts";
-export { checkerOfModel } from "../models/custom.ts";
-export { checkers, knownModel } from "../models/by_name.ts";
+} from "../checks/dependencies/consistency_models.ts";
+export { checkerOfModel } from "../reading/models/custom.ts";
+export { checkers, knownModel } from "../reading/models/by_name.ts";
 export { prepareContents } from "../pipeline/contents.ts";
-export { type Checker, type ModelOptions } from "../models/definition.ts";
+export {
+  type Checker,
+  type ModelOptions,
+} from "../reading/models/definition.ts";
 export { dryRunOf, formatDryRun } from "../pipeline/dry_run.ts";
 export { inferModel, whyNoModel } from "../pipeline/infer_model.ts";
 export {
@@ -23,5 +26,5 @@ export {
 } from "../pipeline/outcome_counts.ts";
 export { checkPrepared, type Prepared } from "../pipeline/pipeline.ts";
 export { withTimeLimit } from "../pipeline/time_limit.ts";
-export { schemaOfWorkload } from "../models/schemas.ts";
-export { watchCheckpoints } from "../util/checkpoint.ts";
+export { schemaOfWorkload } from "../reading/models/schemas.ts";
+export { watchCheckpoints } from "../history/util/checkpoint.ts";

@@ -4,14 +4,14 @@
  *
  * @module
  */
-export { checkAvailability } from "../run/availability.ts";
-export { checkFailover } from "../run/failover.ts";
+export { checkAvailability } from "../checks/run/availability.ts";
+export { checkFailover } from "../checks/run/failover.ts";
 export {
   errorTitle,
   isMalformedReply,
   isTimeout,
   summarizeFailures,
-} from "../run/failures.ts";
+} from "../findings/failures.ts";
 export {
   countFaults,
   describeFaults,
@@ -25,8 +25,8 @@ export {
   meanwhile,
   unheardBy,
   victimsOf,
-} from "../run/faults.ts";
-export { latenciesOf } from "../run/latencies.ts";
+} from "../checks/run/faults.ts";
+export { latenciesOf } from "../checks/run/latencies.ts";
 export {
   countUncaught,
   describeException,
@@ -35,10 +35,10 @@ export {
   type Occurrence,
   type UncaughtCount,
   withUncaught,
-} from "../run/logged.ts";
-export { checkRecovery, isServed } from "../run/recovery.ts";
-export { checkStats } from "../run/stats.ts";
-export { answersRead, refusalLimit } from "../run/unreadable.ts";
+} from "../checks/run/logged.ts";
+export { checkRecovery, isServed } from "../checks/run/recovery.ts";
+export { checkStats } from "../checks/run/stats.ts";
+export { answersRead, refusalLimit } from "../checks/run/unreadable.ts";
 export {
   describeFaultKinds,
   DISTURBANCE,
@@ -49,7 +49,7 @@ export {
   kindOfStep,
   mayHaveEffect,
   SCRIPTED_KINDS,
-} from "../run/fault_kinds.ts";
+} from "../checks/run/fault_kinds.ts";
 export {
   addApplied,
   type AppliedChecks,
@@ -58,4 +58,4 @@ export {
   describeMissingFaults,
   type Exercised,
   formatCaveats,
-} from "../run/caveats.ts";
+} from "../checks/run/caveats.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Op, type Pair } from "../history.ts";
+import { type Op, type Pair } from "../history/history.ts";
 import { canonicalJson, sameJson } from "@glomers/common";
 import { type Fact } from "./facts.ts";
 import {

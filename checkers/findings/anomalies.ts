@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type History } from "../history.ts";
+import { type History } from "../history/history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
-import { type CheckResult, type Evidence } from "../result.ts";
+import { type CheckResult, type Evidence } from "./result.ts";
 import { type Draft, type FindingGroup } from "./finding.ts";
 import { reported } from "./stories.ts";
 import { draftOf, focusOf } from "./build.ts";

@@ -8,7 +8,7 @@ import {
   type FindingType,
   formatAnomalyName,
 } from "./finding_kinds.ts";
-import { type History, type Op, type Pair, who } from "../history.ts";
+import { type History, type Op, type Pair, who } from "../history/history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
 import { describeOperation, operationAt } from "./operation_words.ts";
 import { type Focus } from "./describe_transaction.ts";

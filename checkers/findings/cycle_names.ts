@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History, type Op, type Pair, pairs } from "../history.ts";
+import { type History, type Op, type Pair, pairs } from "../history/history.ts";
 import { sameJson } from "@glomers/common";
 import { hasRead, microOperationsOf, readsOf } from "./micro_operations.ts";
 

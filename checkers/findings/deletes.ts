@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Op } from "../history.ts";
+import { type Op } from "../history/history.ts";
 
 /**
  * The field that is true in the invocation of a delete, or of a transaction

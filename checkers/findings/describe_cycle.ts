@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type History, type Op, type Pair, who } from "../history.ts";
+import { type History, type Op, type Pair, who } from "../history/history.ts";
 import { capital, sameJson } from "@glomers/common";
 import { Accesses } from "./accesses.ts";
 import { seesPartOf } from "./fractured.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Op } from "../history.ts";
+import { type Op } from "../history/history.ts";
 
 /** A verifiable statement about a history or a journal. */
 export type Fact = HistoryFact | JournalFact;

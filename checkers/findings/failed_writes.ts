@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type History, type Op } from "../history.ts";
-import { type Validity } from "../result.ts";
-import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
-import { tableOf } from "../util/operation_table.ts";
+import { type History, type Op } from "../history/history.ts";
+import { type Validity } from "./result.ts";
+import { codeOf, isRefused, mentionsTimeout } from "./failures.ts";
+import { tableOf } from "../history/util/operation_table.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { operationAt } from "./operation_words.ts";

@@ -9,7 +9,7 @@ import {
   readsOf,
   shows,
 } from "./micro_operations.ts";
-import { type Op, type Pair } from "../history.ts";
+import { type Op, type Pair } from "../history/history.ts";
 import { sameJson } from "@glomers/common";
 
 /** Checks whether one transaction saw a write of another and missed a second. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Evidence } from "../result.ts";
+import { type Evidence } from "./result.ts";
 import { type Description } from "./finding.ts";
 
 /** An index in the history, or an object that has one. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Op } from "../history.ts";
+import { type Op } from "../history/history.ts";
 import { sameJson } from "@glomers/common";
 import { recordsDeletes } from "./deletes.ts";
 import { type Fact } from "./facts.ts";

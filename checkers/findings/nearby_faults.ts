@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { NEMESIS, type Op } from "../history.ts";
-import { type CheckResult } from "../result.ts";
+import { NEMESIS, type Op } from "../history/history.ts";
+import { type CheckResult } from "./result.ts";
 import { type Draft, type Step } from "./finding.ts";
 import { findingsOf } from "./from_prose.ts";
 import { say } from "./sentence.ts";

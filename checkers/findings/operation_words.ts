@@ -5,10 +5,10 @@
  * @module
  */
 import { ErrorCode } from "@glomers/maelstrom/basics";
-import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
-import { type History, type Op, type Pair, who } from "../history.ts";
-import { observationsOf, type Seen } from "../observations/observation.ts";
-import { valueAtKey } from "../util/keyed.ts";
+import { codeOf, isRefused, mentionsTimeout } from "./failures.ts";
+import { type History, type Op, type Pair, who } from "../history/history.ts";
+import { observationsOf, type Seen } from "../history/observation.ts";
+import { valueAtKey } from "../history/util/keyed.ts";
 import { capital, countLeading, sameJson } from "@glomers/common";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import {

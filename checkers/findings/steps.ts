@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Op, who } from "../history.ts";
+import { type Op, who } from "../history/history.ts";
 import { eventFact, type Fact } from "./facts.ts";
 import { type Step } from "./finding.ts";
 import { say, type Sentence } from "./sentence.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Op, type Pair } from "../history.ts";
-import { mentionsTimeout } from "../run/failures.ts";
+import { type Op, type Pair } from "../history/history.ts";
+import { mentionsTimeout } from "./failures.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { say } from "./sentence.ts";

@@ -5,9 +5,15 @@
  * @module
  */
 import { canonicalJson, capital, counted, floatText } from "@glomers/common";
-import { type History, type Op, type Pair, pairs, who } from "../history.ts";
-import { looksKeyed, valueAtKey } from "../util/keyed.ts";
-import { type CheckResult } from "../result.ts";
+import {
+  type History,
+  type Op,
+  type Pair,
+  pairs,
+  who,
+} from "../history/history.ts";
+import { looksKeyed, valueAtKey } from "../history/util/keyed.ts";
+import { type CheckResult } from "./result.ts";
 import { describedDraft, stepOf } from "./build.ts";
 import { eventStep } from "./steps.ts";
 import { eventFact, type Fact } from "./facts.ts";
@@ -26,7 +32,7 @@ import { displayValue } from "./words.ts";
  * @example
  * ```ts
  * import assert from "node:assert/strict";
- * import { checkSet } from "../sets/set.ts";
+ * import { checkSet } from "../checks/sets/set.ts";
  * import { withTypes } from "./types_differ.ts";
  *
  * const history = [["add", 1, 1], ["read", null, ["1"]]].flatMap(([f, ...values], i) =>

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History, type Op } from "../history.ts";
+import { type History, type Op } from "../history/history.ts";
 import { canonicalJson } from "@glomers/common";
 import { stepsOf } from "./build.ts";
 import { type Fact } from "./facts.ts";

@@ -5,7 +5,12 @@
  */
 import { stringifyJson, truncate } from "@glomers/common";
 import { abridgeData, abridgeString } from "./abridge.ts";
-import { CLIENT_NAME, type ClientOf, type Op, who } from "../history.ts";
+import {
+  CLIENT_NAME,
+  type ClientOf,
+  type Op,
+  who,
+} from "../history/history.ts";
 import { type Token, token } from "./sentence.ts";
 
 /** Names an event and its client: `op 17 of client 3 (n0)`. */

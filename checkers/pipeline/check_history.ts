@@ -5,26 +5,32 @@
  */
 import { messageOf } from "@glomers/maelstrom/basics";
 import { camel, type Flag } from "@glomers/flags";
-import { refuseDeepRecords } from "../formats/nesting.ts";
-import { formats } from "../formats/read.ts";
-import { type History } from "../history.ts";
-import { type HistoryModel, type Model } from "../linearizability/model.ts";
-import { type Limits } from "../linearizability/search/search.ts";
-import { entriesOf, type MapEntries } from "../normalize/mapping.ts";
+import { refuseDeepRecords } from "../reading/formats/nesting.ts";
+import { formats } from "../reading/formats/read.ts";
+import { type History } from "../history/history.ts";
+import {
+  type HistoryModel,
+  type Model,
+} from "../checks/linearizability/model.ts";
+import { type Limits } from "../checks/linearizability/search/search.ts";
+import { entriesOf, type MapEntries } from "../reading/normalize/mapping.ts";
 import {
   eventsOf,
   type ReadHistory,
   recordingBehind,
-} from "../normalize/read_history.ts";
+} from "../reading/normalize/read_history.ts";
 import {
   interpret,
   type InterpretedHistory,
-} from "../normalize/records/interpret.ts";
-import { type CheckResult } from "../result.ts";
+} from "../reading/normalize/records/interpret.ts";
+import { type CheckResult } from "../findings/result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
-import { type Checker, type ModelOptions } from "../models/definition.ts";
-import { checkers, knownModel } from "../models/by_name.ts";
-import { checkerOfModel } from "../models/custom.ts";
+import {
+  type Checker,
+  type ModelOptions,
+} from "../reading/models/definition.ts";
+import { checkers, knownModel } from "../reading/models/by_name.ts";
+import { checkerOfModel } from "../reading/models/custom.ts";
 import { checkPrepared, normalizeFor, prepare } from "./pipeline.ts";
 
 /** Options for {@linkcode check}. */

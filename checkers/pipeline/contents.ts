@@ -5,26 +5,26 @@
  * @module
  */
 import { abridge } from "../findings/abridge.ts";
-import { type Converter, convertRecords } from "../formats/convert.ts";
-import { mergeRecords, readPart } from "../formats/merge.ts";
+import { type Converter, convertRecords } from "../reading/formats/convert.ts";
+import { mergeRecords, readPart } from "../reading/formats/merge.ts";
 import {
   type Chunks,
   type FormatInfo,
   formats,
   readRecords,
   type Records,
-} from "../formats/read.ts";
-import { textLines } from "../formats/text_lines.ts";
-import { type History } from "../history.ts";
-import { eventsOf } from "../normalize/read_history.ts";
+} from "../reading/formats/read.ts";
+import { textLines } from "../reading/formats/text_lines.ts";
+import { type History } from "../history/history.ts";
+import { eventsOf } from "../reading/normalize/read_history.ts";
 import {
   interpret,
   type Interpretation,
   type InterpretedHistory,
-} from "../normalize/records/interpret.ts";
-import { readStandard } from "../normalize/standard/read_standard.ts";
-import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
-import { type Checker } from "../models/definition.ts";
+} from "../reading/normalize/records/interpret.ts";
+import { readStandard } from "../reading/normalize/standard/read_standard.ts";
+import { type StandardHistory } from "../reading/normalize/standard/standard_registers.ts";
+import { type Checker } from "../reading/models/definition.ts";
 import {
   openReadings,
   prepare,
@@ -32,10 +32,10 @@ import {
   type Requested,
 } from "./pipeline.ts";
 import { canCheckStandard } from "./standard_pipeline.ts";
-import { standardReadings } from "../questions/standard_readings.ts";
-import { Mapping } from "../normalize/mapping.ts";
-import { NO_IDS, proposeEntries } from "../sql/reading/proposal.ts";
-import { SAMPLE_SIZE } from "../sql/reading/refusal.ts";
+import { standardReadings } from "../reading/questions/standard_readings.ts";
+import { Mapping } from "../reading/normalize/mapping.ts";
+import { NO_IDS, proposeEntries } from "../reading/sql/reading/proposal.ts";
+import { SAMPLE_SIZE } from "../reading/sql/reading/refusal.ts";
 
 /** The names of the formats that a user may select. */
 export const formatNames: readonly string[] = [...formats, textLines].map((

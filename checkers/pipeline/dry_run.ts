@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { show } from "../formats/format.ts";
-import { withFileLines } from "../formats/merge.ts";
-import { eventsOf } from "../normalize/read_history.ts";
+import { show } from "../reading/formats/format.ts";
+import { withFileLines } from "../reading/formats/merge.ts";
+import { eventsOf } from "../reading/normalize/read_history.ts";
 import { type Contents } from "./contents.ts";
-import { type Checker } from "../models/definition.ts";
+import { type Checker } from "../reading/models/definition.ts";
 import { whyNoModel } from "./infer_model.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
 import { normalizeFor } from "./pipeline.ts";

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { fold } from "../formats/field_names.ts";
-import { NEMESIS } from "../history.ts";
-import { type InterpretedHistory } from "../normalize/records/interpret.ts";
-import { namesOf } from "../normalize/rules/function_names.ts";
-import { checkers } from "../models/by_name.ts";
-import { type Checker } from "../models/definition.ts";
+import { fold } from "../reading/formats/field_names.ts";
+import { NEMESIS } from "../history/history.ts";
+import { type InterpretedHistory } from "../reading/normalize/records/interpret.ts";
+import { namesOf } from "../reading/normalize/rules/function_names.ts";
+import { checkers } from "../reading/models/by_name.ts";
+import { type Checker } from "../reading/models/definition.ts";
 
 /** Lists the functions that the clients of a history called. */
 export const functionsOf = ({ operations }: InterpretedHistory): string[] => [

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { isPair, looksKeyed } from "../util/keyed.ts";
-import { type History, NEMESIS } from "../history.ts";
-import { WRITE_STEP } from "../models/schemas.ts";
+import { isPair, looksKeyed } from "../history/util/keyed.ts";
+import { type History, NEMESIS } from "../history/history.ts";
+import { WRITE_STEP } from "../reading/models/schemas.ts";
 
 /** The number of events to examine. */
 export const SAMPLE_SIZE = 10_000;

@@ -4,14 +4,14 @@
  *
  * @module
  */
-import { HistoryError } from "../formats/format.ts";
-import { asFlags } from "../normalize/mapping.ts";
+import { HistoryError } from "../reading/formats/format.ts";
+import { asFlags } from "../reading/normalize/mapping.ts";
 import {
   type InterpretedHistory,
   missingColumns,
-} from "../normalize/records/interpret.ts";
+} from "../reading/normalize/records/interpret.ts";
 import { type Contents, historyOf } from "./contents.ts";
-import { type Checker } from "../models/definition.ts";
+import { type Checker } from "../reading/models/definition.ts";
 import { functionsOf, modelsWithFunctions } from "./functions.ts";
 import { guessModel, SAMPLE_SIZE } from "./guess.ts";
 import { normalizeFor } from "./pipeline.ts";

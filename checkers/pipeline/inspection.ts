@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Op, pairs } from "../history.ts";
-import { type Assumption } from "../normalize/assumptions.ts";
-import { type Normalized } from "../normalize/normalize.ts";
-import { type InterpretedHistory } from "../normalize/records/interpret.ts";
+import { type Op, pairs } from "../history/history.ts";
+import { type Assumption } from "../reading/normalize/assumptions.ts";
+import { type Normalized } from "../reading/normalize/normalize.ts";
+import { type InterpretedHistory } from "../reading/normalize/records/interpret.ts";
 
 /** The number of operations that an inspection shows. */
 const SAMPLE_SIZE = 5;

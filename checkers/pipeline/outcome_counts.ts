@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { CompactHistory } from "../compact/compact_history.ts";
-import { type History, NEMESIS, type OpType } from "../history.ts";
-import { NONE } from "../util/operation_table.ts";
+import { CompactHistory } from "../history/compact/compact_history.ts";
+import { type History, NEMESIS, type OpType } from "../history/history.ts";
+import { NONE } from "../history/util/operation_table.ts";
 
 /** The number of client operations with each outcome. */
 export interface OutcomeCounts {

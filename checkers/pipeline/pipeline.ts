@@ -5,45 +5,54 @@
  *
  * @module
  */
-import { CompactHistory } from "../compact/compact_history.ts";
+import { CompactHistory } from "../history/compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
 import { DELETES } from "../findings/deletes.ts";
 import { findingsOf } from "../findings/from_prose.ts";
-import { HistoryError, show } from "../formats/format.ts";
-import { withFileLines } from "../formats/merge.ts";
-import { type History, NEMESIS, type Op } from "../history.ts";
-import { unknownFunction, UnknownFunctionError } from "../normalize/advice.ts";
-import { type Ambiguity } from "../normalize/assumptions.ts";
-import { type FieldReading } from "../questions/readings.ts";
-import { normalize, type Normalized } from "../normalize/normalize.ts";
+import { HistoryError, show } from "../reading/formats/format.ts";
+import { withFileLines } from "../reading/formats/merge.ts";
+import { type History, NEMESIS, type Op } from "../history/history.ts";
+import {
+  unknownFunction,
+  UnknownFunctionError,
+} from "../reading/normalize/advice.ts";
+import { type Ambiguity } from "../reading/normalize/assumptions.ts";
+import { type FieldReading } from "../reading/questions/readings.ts";
+import { normalize, type Normalized } from "../reading/normalize/normalize.ts";
 import {
   interpret,
   type InterpretedHistory,
   withEntries,
-} from "../normalize/records/interpret.ts";
-import { anomalyTypes, type CheckResult, combine } from "../result.ts";
+} from "../reading/normalize/records/interpret.ts";
+import { anomalyTypes, type CheckResult, combine } from "../findings/result.ts";
 import { withTypes } from "../findings/types_differ.ts";
-import { isPair } from "../util/keyed.ts";
+import { isPair } from "../history/util/keyed.ts";
 import { counted } from "@glomers/common";
-import { type Checker, type ModelOptions } from "../models/definition.ts";
+import {
+  type Checker,
+  type ModelOptions,
+} from "../reading/models/definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
 import {
   hintFor,
   type OpenReadings,
   withQuestions,
-} from "../questions/questions.ts";
-import { checkerFor } from "../sql/judging/checker.ts";
+} from "../reading/questions/questions.ts";
+import { checkerFor } from "../reading/sql/judging/checker.ts";
 import { explainRealTime } from "./real_time_notes.ts";
 import { checkStandard } from "./standard_pipeline.ts";
-import { uncheckedResult } from "../models/unchecked.ts";
-import { unknownResult } from "../models/unknown_result.ts";
+import { uncheckedResult } from "../reading/models/unchecked.ts";
+import { unknownResult } from "../findings/unknown_result.ts";
 import {
   describeKnownLevels,
   withoutOtherViolations,
   withoutPassedLevels,
-} from "../txn/levels/table.ts";
+} from "../findings/isolation_table.ts";
 import { withNearbyFaults } from "../findings/nearby_faults.ts";
-import { ambiguousResult, withPremises } from "../questions/ambiguities.ts";
+import {
+  ambiguousResult,
+  withPremises,
+} from "../reading/questions/ambiguities.ts";
 
 /**
  * The options for a model, and whether the user specified the consistency

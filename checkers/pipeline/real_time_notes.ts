@@ -5,10 +5,13 @@
  * @module
  */
 import { plain } from "../findings/sentence.ts";
-import { type History } from "../history.ts";
-import { type CheckResult } from "../result.ts";
-import { withViolationsOf } from "../txn/levels/table.ts";
-import { type Checker, type ModelOptions } from "../models/definition.ts";
+import { type History } from "../history/history.ts";
+import { type CheckResult } from "../findings/result.ts";
+import { withViolationsOf } from "../findings/isolation_table.ts";
+import {
+  type Checker,
+  type ModelOptions,
+} from "../reading/models/definition.ts";
 
 /**
  * The size limit, in events, for the second check of a history. That check

@@ -4,14 +4,17 @@
  *
  * @module
  */
-import { type CompactHistory } from "../compact/compact_history.ts";
+import { type CompactHistory } from "../history/compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
 import { withNearbyFaults } from "../findings/nearby_faults.ts";
 import { withoutType, withTypes } from "../findings/types_differ.ts";
-import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
+import { type StandardHistory } from "../reading/normalize/standard/standard_registers.ts";
 import { canonicalJson } from "@glomers/common";
-import { type Checker, type ModelOptions } from "../models/definition.ts";
-import { type CheckResult } from "../result.ts";
+import {
+  type Checker,
+  type ModelOptions,
+} from "../reading/models/definition.ts";
+import { type CheckResult } from "../findings/result.ts";
 
 /** Returns whether a model can check a history without normalizing it. */
 export function canCheckStandard(

@@ -4,9 +4,9 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import { unknownResult } from "../models/unknown_result.ts";
-import { type CheckResult, combine } from "../result.ts";
-import { untilDeadline, withDeadline } from "../util/deadline.ts";
+import { unknownResult } from "../findings/unknown_result.ts";
+import { type CheckResult, combine } from "../findings/result.ts";
+import { untilDeadline, withDeadline } from "../history/util/deadline.ts";
 
 /** The time that a check may take. */
 export interface TimeLimit {

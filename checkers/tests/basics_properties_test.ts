@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkCounter } from "../counters/counter.ts";
-import { checkSetFull } from "../sets/set_full.ts";
-import { checkUniqueIds } from "../workloads/unique_ids.ts";
-import { type History, type Op, type OpType } from "../history.ts";
+import { checkCounter } from "../checks/counters/counter.ts";
+import { checkSetFull } from "../checks/sets/set_full.ts";
+import { checkUniqueIds } from "../checks/workloads/unique_ids.ts";
+import { type History, type Op, type OpType } from "../history/history.ts";
 
 /** Builds a history of operations that do not overlap. */
 function sequential(

@@ -7,10 +7,10 @@ import {
   formatMaelstromVerdict,
   toStoredResult,
   withStricterFindings,
-} from "../result.ts";
-import { checkConvergence } from "../txn/register/convergence.ts";
-import { checkSetFull } from "../sets/set_full.ts";
-import { checkRwRegister } from "../txn/register/rw_register.ts";
+} from "../findings/result.ts";
+import { checkConvergence } from "../checks/txn/register/convergence.ts";
+import { checkSetFull } from "../checks/sets/set_full.ts";
+import { checkRwRegister } from "../checks/txn/register/rw_register.ts";
 import { toEdn } from "@glomers/store";
 import {
   parseChallengeRequest as parse,

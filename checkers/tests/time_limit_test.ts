@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { type Event, history, op } from "@glomers/test-support/histories";
-import { checkLinearizability } from "../linearizability/check.ts";
-import { type Call } from "../linearizability/model.ts";
+import { checkLinearizability } from "../checks/linearizability/check.ts";
+import { type Call } from "../checks/linearizability/model.ts";
 import { check } from "../pipeline/check_history.ts";
 import { withTimeLimit } from "../pipeline/time_limit.ts";
-import { type CheckResult } from "../result.ts";
-import { isOutOfTime } from "../util/deadline.ts";
+import { type CheckResult } from "../findings/result.ts";
+import { isOutOfTime } from "../history/util/deadline.ts";
 import { needs } from "@glomers/test-support";
 
 /** Checks a counter per key. Each step of the model takes a virtual second. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ByteWriter } from "../../compact/byte_writer.ts";
+import { ByteWriter } from "../../history/compact/byte_writer.ts";
 
 Deno.test("byte writer: numbers are written as in JSON", () => {
   const powers = Array.from({ length: 17 }, (_, exponent) => 10 ** exponent);

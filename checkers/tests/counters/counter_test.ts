@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { checkCounter, mayHavePendingAdds } from "../../counters/counter.ts";
-import { type Op } from "../../history.ts";
+import {
+  checkCounter,
+  mayHavePendingAdds,
+} from "../../checks/counters/counter.ts";
+import { type Op } from "../../history/history.ts";
 import { history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

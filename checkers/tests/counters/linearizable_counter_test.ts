@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkLinearizableCounter } from "../../counters/linearizable_counter.ts";
-import { anomalyTypes } from "../../result.ts";
-import { type History } from "../../history.ts";
+import { checkLinearizableCounter } from "../../checks/counters/linearizable_counter.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import { type History } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
 import { loadWording, sized, trials } from "@glomers/test-support";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkMonotonic } from "../../counters/monotonic.ts";
+import { checkMonotonic } from "../../checks/counters/monotonic.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording, tries } from "@glomers/test-support";
 

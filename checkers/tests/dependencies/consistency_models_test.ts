@@ -3,7 +3,7 @@ import {
   consistencyModelNames,
   prohibitedAnomalies,
   ruledOut,
-} from "../../dependencies/consistency_models.ts";
+} from "../../checks/dependencies/consistency_models.ts";
 
 const prohibits = (model: string, anomaly: string) =>
   prohibitedAnomalies([model]).has(anomaly);

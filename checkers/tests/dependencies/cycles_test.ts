@@ -3,11 +3,19 @@ import fc from "@glomers/test-support/fast-check";
 import {
   consistencyModelNames,
   prohibitedAnomalies,
-} from "../../dependencies/consistency_models.ts";
-import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
+} from "../../checks/dependencies/consistency_models.ts";
+import {
+  findCycles,
+  Rel,
+  type RelName,
+} from "../../checks/dependencies/cycles.ts";
 import { Anomalies } from "../../findings/anomalies.ts";
-import { verdict } from "../../txn/result.ts";
-import { components, EdgeList, Graph } from "../../dependencies/graph.ts";
+import { verdict } from "../../checks/txn/result.ts";
+import {
+  components,
+  EdgeList,
+  Graph,
+} from "../../checks/dependencies/graph.ts";
 import { needs, trials } from "@glomers/test-support";
 
 type Edge = readonly [from: number, to: number, rel: RelName];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { anomalyName } from "../../findings/finding_kinds.ts";
-import { meanings } from "../../kafka/words.ts";
-import { singleObjectAnomalies } from "../../txn/single_objects.ts";
-import { visibilityAnomalies } from "../../txn/visibility.ts";
-import { inferredAnomalies } from "../../txn/register/weak_models.ts";
+import { meanings } from "../../checks/kafka/words.ts";
+import { singleObjectAnomalies } from "../../checks/txn/single_objects.ts";
+import { visibilityAnomalies } from "../../checks/txn/visibility.ts";
+import { inferredAnomalies } from "../../checks/txn/register/weak_models.ts";
 
 const checkers = new URL("../../../checkers/", import.meta.url);
 

@@ -3,17 +3,17 @@
  * get no cause.
  */
 import assert from "node:assert/strict";
-import { checkCounter } from "../../counters/counter.ts";
-import { checkLinearizableCounter } from "../../counters/linearizable_counter.ts";
-import { type History, type Op } from "../../history.ts";
-import { checkQueue, checkTotalQueue } from "../../queues/queue.ts";
-import { type CheckResult } from "../../result.ts";
-import { checkSet } from "../../sets/set.ts";
-import { checkSetFull } from "../../sets/set_full.ts";
-import { checkBank } from "../../workloads/bank.ts";
-import { checkCausalRegister } from "../../workloads/causal_register.ts";
-import { checkEcho } from "../../workloads/echo.ts";
-import { checkUniqueIds } from "../../workloads/unique_ids.ts";
+import { checkCounter } from "../../checks/counters/counter.ts";
+import { checkLinearizableCounter } from "../../checks/counters/linearizable_counter.ts";
+import { type History, type Op } from "../../history/history.ts";
+import { checkQueue, checkTotalQueue } from "../../checks/queues/queue.ts";
+import { type CheckResult } from "../../findings/result.ts";
+import { checkSet } from "../../checks/sets/set.ts";
+import { checkSetFull } from "../../checks/sets/set_full.ts";
+import { checkBank } from "../../checks/workloads/bank.ts";
+import { checkCausalRegister } from "../../checks/workloads/causal_register.ts";
+import { checkEcho } from "../../checks/workloads/echo.ts";
+import { checkUniqueIds } from "../../checks/workloads/unique_ids.ts";
 import { firstVerified, formatCases } from "@glomers/test-support/evidence";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { checkKafka } from "../../kafka/check.ts";
-import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { checkKafka } from "../../checks/kafka/check.ts";
+import { checkLinearizableRegisters } from "../../checks/linearizability/registers.ts";
 import {
   type CheckResult,
   combine,
   type Evidence,
   toStoredResult,
-} from "../../result.ts";
-import { checkListAppend } from "../../txn/list/list_append.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
+} from "../../findings/result.ts";
+import { checkListAppend } from "../../checks/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
 import { toEdn } from "@glomers/store";
 import {
   history,

@@ -12,8 +12,8 @@ import {
 } from "../../findings/from_prose.ts";
 import { plain } from "../../findings/sentence.ts";
 import { reported, type Story } from "../../findings/stories.ts";
-import { combine } from "../../result.ts";
-import { checkSet } from "../../sets/set.ts";
+import { combine } from "../../findings/result.ts";
+import { checkSet } from "../../checks/sets/set.ts";
 import { history, op } from "@glomers/test-support/histories";
 import { type FindingType } from "../../findings/finding_kinds.ts";
 

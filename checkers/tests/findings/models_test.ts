@@ -3,10 +3,10 @@
  */
 import assert from "node:assert/strict";
 import { type Finding } from "../../findings/finding.ts";
-import { type History } from "../../history.ts";
-import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { type History } from "../../history/history.ts";
+import { checkLinearizableRegisters } from "../../checks/linearizability/registers.ts";
 import { check, type CheckOptions } from "../../mod.ts";
-import { anomalyTypes, explainedTypes } from "../../result.ts";
+import { anomalyTypes, explainedTypes } from "../../findings/result.ts";
 import { firstVerified, formatCases } from "@glomers/test-support/evidence";
 import {
   type Event,

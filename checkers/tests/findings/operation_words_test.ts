@@ -1,4 +1,4 @@
-import { type Op } from "../../history.ts";
+import { type Op } from "../../history/history.ts";
 import { describeOperation } from "../../findings/operation_words.ts";
 import { plain } from "../../findings/sentence.ts";
 import { assertSnapshot } from "@glomers/test-support";

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { formatFindings } from "../../findings/text.ts";
-import { type History } from "../../history.ts";
+import { type History } from "../../history/history.ts";
 import { check, type CheckOptions } from "../../mod.ts";
 import { loadWording } from "@glomers/test-support";
 

@@ -6,9 +6,9 @@ import { assertVerified, verifyFindings } from "@glomers/test-support/evidence";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { nameKinds } from "../../findings/name_kinds.ts";
 import { formatFindings } from "../../findings/text.ts";
-import { type History, NEMESIS, type Op } from "../../history.ts";
+import { type History, NEMESIS, type Op } from "../../history/history.ts";
 import { check, type CheckOptions, type Finding } from "../../mod.ts";
-import { explainedTypes } from "../../result.ts";
+import { explainedTypes } from "../../findings/result.ts";
 
 type Row = readonly [process: Op["process"], f: string, value: unknown];
 

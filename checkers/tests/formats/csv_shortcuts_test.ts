@@ -1,13 +1,13 @@
 /** Compares the fast parts of the CSV reader with general parsers. */
 import assert from "node:assert/strict";
-// @ts-types="../../formats/csv/papaparse.d.ts"
+// @ts-types="../../reading/formats/csv/papaparse.d.ts"
 import Papa from "papaparse";
 import fc from "@glomers/test-support/fast-check";
 import { copyJson } from "@glomers/common";
-import { csv } from "../../formats/csv/csv.ts";
-import { CellReader } from "../../formats/csv/cell_reader.ts";
-import { parsePython } from "../../formats/csv/python.ts";
-import { HistoryError } from "../../formats/format.ts";
+import { csv } from "../../reading/formats/csv/csv.ts";
+import { CellReader } from "../../reading/formats/csv/cell_reader.ts";
+import { parsePython } from "../../reading/formats/csv/python.ts";
+import { HistoryError } from "../../reading/formats/format.ts";
 import { trials } from "@glomers/test-support";
 
 const RUNS = trials(2000);

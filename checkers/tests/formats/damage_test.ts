@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { formats } from "../../formats/read.ts";
-import { pairs } from "../../history.ts";
+import { formats } from "../../reading/formats/read.ts";
+import { pairs } from "../../history/history.ts";
 import { readErrorOf, readText } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
 import { loadWording, trials } from "@glomers/test-support";

@@ -1,8 +1,8 @@
 /** Tests that a record without an end is refused before it fills the memory. */
 import assert from "node:assert/strict";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { LONG_RECORD } from "../../formats/format.ts";
-import { readRecords } from "../../formats/read.ts";
+import { LONG_RECORD } from "../../reading/formats/format.ts";
+import { readRecords } from "../../reading/formats/read.ts";
 import { needs } from "@glomers/test-support";
 
 const EDN = "\n{:type :invoke, :process 0, :f :write, :value [";
@@ -27,7 +27,9 @@ const CASES: readonly [head: string, item: string, megabytes: number][] = [
 
 /** A program that prints the line on which its input is refused. */
 const READER = `
-  import { readRecords } from "${import.meta.resolve("../../formats/read.ts")}";
+  import { readRecords } from "${
+  import.meta.resolve("../../reading/formats/read.ts")
+}";
   const [head, item, megabytes] = JSON.parse(Deno.args[0]);
   const encoder = new TextEncoder();
   const chunk = encoder.encode(item.repeat(1e5 / item.length));

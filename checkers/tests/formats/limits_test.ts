@@ -1,7 +1,7 @@
 /** Tests the handling of very large and very deeply nested values. */
 import assert from "node:assert/strict";
 import { abridge } from "../../findings/abridge.ts";
-import { refuseDeepRecords } from "../../formats/nesting.ts";
+import { refuseDeepRecords } from "../../reading/formats/nesting.ts";
 import { readErrorOf, readText } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";

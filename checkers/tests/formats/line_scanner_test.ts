@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
-import { LineScanner } from "../../formats/json/line_scanner.ts";
+import { refuseDuplicateKeys } from "../../reading/formats/json/duplicate_keys.ts";
+import { LineScanner } from "../../reading/formats/json/line_scanner.ts";
 import { parseShallow, stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { searchSeed, tries } from "@glomers/test-support";

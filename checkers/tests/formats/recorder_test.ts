@@ -1,8 +1,8 @@
 /** Verifies the examples, the recorders and the schema in docs/histories.md. */
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../sets/set_full.ts";
-import { formats } from "../../formats/read.ts";
-import { type Op } from "../../history.ts";
+import { checkSetFull } from "../../checks/sets/set_full.ts";
+import { formats } from "../../reading/formats/read.ts";
+import { type Op } from "../../history/history.ts";
 import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
 import {
   jsonLines,
@@ -19,7 +19,7 @@ const read = (path: string): string =>
   Deno.readTextFileSync(new URL(path, root));
 
 Deno.test("docs: every format is listed with its example", () => {
-  const page = read("checkers/formats/README.md");
+  const page = read("checkers/reading/formats/README.md");
   for (const { name, about, example } of formats) {
     assert.ok(page.includes(`| \`${name}\``), name);
     assert.ok(page.includes(about), name);

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { formats, readRecords } from "../../formats/read.ts";
+import { formats, readRecords } from "../../reading/formats/read.ts";
 import { check } from "../../mod.ts";
 import {
   jsonLines,

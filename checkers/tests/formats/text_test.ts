@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { HistoryError } from "../../formats/format.ts";
-import { decodeText } from "../../formats/text.ts";
+import { HistoryError } from "../../reading/formats/format.ts";
+import { decodeText } from "../../reading/formats/text.ts";
 
 const PREFIX = "plain text\n";
 const MIN_CHUNK_SIZE = 2;

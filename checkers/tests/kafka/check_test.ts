@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { checkKafka } from "../../kafka/check.ts";
+import { checkKafka } from "../../checks/kafka/check.ts";
 import { plain } from "../../findings/sentence.ts";
 import { toEdn } from "@glomers/store";
-import { NEMESIS, type Op } from "../../history.ts";
+import { NEMESIS, type Op } from "../../history/history.ts";
 import {
   atNodes,
   type Event,

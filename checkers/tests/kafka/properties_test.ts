@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkKafka } from "../../kafka/check.ts";
-import { type Op } from "../../history.ts";
+import { checkKafka } from "../../checks/kafka/check.ts";
+import { type Op } from "../../history/history.ts";
 import {
   atNodes,
   type Event,

@@ -3,14 +3,14 @@
  */
 import assert from "node:assert/strict";
 import { type Finding } from "../../findings/finding.ts";
-import { Budget } from "../../linearizability/explain/budget.ts";
-import { minimalConflict } from "../../linearizability/explain/conflict.ts";
-import { deadEnds } from "../../linearizability/explain/dead_ends.ts";
-import { firstViolation } from "../../linearizability/explain/first_violation.ts";
-import { partsOf } from "../../linearizability/calls.ts";
-import { casRegister } from "../../linearizability/models/register.ts";
-import { intervalsOf } from "../../linearizability/part.ts";
-import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { Budget } from "../../checks/linearizability/explain/budget.ts";
+import { minimalConflict } from "../../checks/linearizability/explain/conflict.ts";
+import { deadEnds } from "../../checks/linearizability/explain/dead_ends.ts";
+import { firstViolation } from "../../checks/linearizability/explain/first_violation.ts";
+import { partsOf } from "../../checks/linearizability/calls.ts";
+import { casRegister } from "../../checks/linearizability/models/register.ts";
+import { intervalsOf } from "../../checks/linearizability/part.ts";
+import { checkLinearizableRegisters } from "../../checks/linearizability/registers.ts";
 import {
   hasOrder,
   historyOf,

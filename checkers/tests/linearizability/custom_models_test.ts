@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { describeState } from "../../linearizability/part.ts";
-import { linearize } from "../../linearizability/search/linearize.ts";
-import { States } from "../../linearizability/search/states.ts";
+import { describeState } from "../../checks/linearizability/part.ts";
+import { linearize } from "../../checks/linearizability/search/linearize.ts";
+import { States } from "../../checks/linearizability/search/states.ts";
 
 Deno.test("custom models: states that differ only inside a Map are distinct", () => {
   type Operation = { write: number } | { read: number };

@@ -1,13 +1,13 @@
 /** Tests dequeues and pops that return no element. */
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../linearizability/check.ts";
-import { linearize } from "../../linearizability/search/linearize.ts";
-import { type Interval } from "../../linearizability/model.ts";
+import { checkLinearizability } from "../../checks/linearizability/check.ts";
+import { linearize } from "../../checks/linearizability/search/linearize.ts";
+import { type Interval } from "../../checks/linearizability/model.ts";
 import {
   fifoQueue,
   wholeUnorderedQueue,
-} from "../../linearizability/models/collections.ts";
-import { type ElementOperation } from "../../linearizability/models/mod.ts";
+} from "../../checks/linearizability/models/collections.ts";
+import { type ElementOperation } from "../../checks/linearizability/models/mod.ts";
 import { check } from "../../mod.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";

@@ -1,23 +1,23 @@
 /** Compares the monitors, which need no search, with the general search. */
 import assert from "node:assert/strict";
-import { type History } from "../../history.ts";
-import { partsOf } from "../../linearizability/calls.ts";
-import { checkLinearizability } from "../../linearizability/check.ts";
-import { prefix } from "../../linearizability/explain/first_violation.ts";
+import { type History } from "../../history/history.ts";
+import { partsOf } from "../../checks/linearizability/calls.ts";
+import { checkLinearizability } from "../../checks/linearizability/check.ts";
+import { prefix } from "../../checks/linearizability/explain/first_violation.ts";
 import {
   type HistoryModel,
   type Interval,
-} from "../../linearizability/model.ts";
+} from "../../checks/linearizability/model.ts";
 import {
   casRegister,
   type ElementOperation,
   fifoQueue,
   set,
   stack,
-} from "../../linearizability/models/mod.ts";
-import { monitor } from "../../linearizability/monitors/mod.ts";
-import { intervalsOf } from "../../linearizability/part.ts";
-import { linearize } from "../../linearizability/search/linearize.ts";
+} from "../../checks/linearizability/models/mod.ts";
+import { monitor } from "../../checks/linearizability/monitors/mod.ts";
+import { intervalsOf } from "../../checks/linearizability/part.ts";
+import { linearize } from "../../checks/linearizability/search/linearize.ts";
 import { Random } from "@glomers/common/random";
 import { verifyFindings } from "@glomers/test-support/evidence";
 import { history, op } from "@glomers/test-support/histories";

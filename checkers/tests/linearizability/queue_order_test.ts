@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../linearizability/check.ts";
+import { checkLinearizability } from "../../checks/linearizability/check.ts";
 import {
   type ElementOperation,
   fifoQueue,
-} from "../../linearizability/models/mod.ts";
-import { queueOrder } from "../../linearizability/models/queue_order.ts";
+} from "../../checks/linearizability/models/mod.ts";
+import { queueOrder } from "../../checks/linearizability/models/queue_order.ts";
 import { Random } from "@glomers/common/random";
 import { history, op } from "@glomers/test-support/histories";
 import { hasOrder, randomIntervals } from "../oracles/intervals.ts";

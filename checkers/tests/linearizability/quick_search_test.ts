@@ -1,12 +1,12 @@
 /** Compares the quick search for registers with the general search. */
 import assert from "node:assert/strict";
-import { type Interval } from "../../linearizability/model.ts";
+import { type Interval } from "../../checks/linearizability/model.ts";
 import {
   casRegister,
   type RegisterOperation,
-} from "../../linearizability/models/mod.ts";
-import { linearize } from "../../linearizability/search/linearize.ts";
-import { quickSearch } from "../../linearizability/search/quick_search.ts";
+} from "../../checks/linearizability/models/mod.ts";
+import { linearize } from "../../checks/linearizability/search/linearize.ts";
+import { quickSearch } from "../../checks/linearizability/search/quick_search.ts";
 import { Random } from "@glomers/common/random";
 import { randomIntervals } from "../oracles/intervals.ts";
 import { needs, searchSeed, sized } from "@glomers/test-support";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../linearizability/check.ts";
-import { type Model } from "../../linearizability/model.ts";
-import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { checkLinearizability } from "../../checks/linearizability/check.ts";
+import { type Model } from "../../checks/linearizability/model.ts";
+import { checkLinearizableRegisters } from "../../checks/linearizability/registers.ts";
 import { formatFindings } from "../../findings/text.ts";
-import { type Op } from "../../history.ts";
+import { type Op } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

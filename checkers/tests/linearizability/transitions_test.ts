@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ModelTransitions } from "../../linearizability/search/transitions.ts";
+import { ModelTransitions } from "../../checks/linearizability/search/transitions.ts";
 
 Deno.test("transitions: the memory estimate of a list state includes its elements", () => {
   const LENGTH = 1000;

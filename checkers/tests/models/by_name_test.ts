@@ -1,8 +1,8 @@
 /** Tests each model on a valid history and an invalid one. */
 import assert from "node:assert/strict";
-import { checkers, knownModel } from "../../models/by_name.ts";
-import { models } from "../../models/listing.ts";
-import { objectCheckers } from "../../models/objects.ts";
+import { checkers, knownModel } from "../../reading/models/by_name.ts";
+import { models } from "../../reading/models/listing.ts";
+import { objectCheckers } from "../../reading/models/objects.ts";
 import { parseCheckOptions } from "@glomers/cli/commands";
 import { type Event, history, op } from "@glomers/test-support/histories";
 

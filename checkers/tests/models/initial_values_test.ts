@@ -1,8 +1,8 @@
 /** Tests which initial values a verdict may assume. */
 import assert from "node:assert/strict";
-import { initial } from "../../models/initial_flag.ts";
+import { initial } from "../../reading/models/initial_flag.ts";
 import { check, type CheckResult } from "../../mod.ts";
-import { anomalyTypes } from "../../result.ts";
+import { anomalyTypes } from "../../findings/result.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { sized } from "@glomers/test-support";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { knownModel } from "../../models/by_name.ts";
-import { objectCheckers } from "../../models/objects.ts";
-import { type Op } from "../../history.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
+import { objectCheckers } from "../../reading/models/objects.ts";
+import { type Op } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
 // cspell:ignore frobnicate

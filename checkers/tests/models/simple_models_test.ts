@@ -3,9 +3,9 @@
  * flags.
  */
 import assert from "node:assert/strict";
-import { type Checker, functionsOf } from "../../models/definition.ts";
-import { knownModel } from "../../models/by_name.ts";
-import { simpleCheckers } from "../../models/simple_models.ts";
+import { type Checker, functionsOf } from "../../reading/models/definition.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
+import { simpleCheckers } from "../../reading/models/simple_models.ts";
 import { readHistory } from "../../mod.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 

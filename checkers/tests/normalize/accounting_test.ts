@@ -2,11 +2,11 @@
  * Tests that no outcome, result or error of an operation is silently dropped.
  */
 import assert from "node:assert/strict";
-import { knownModel } from "../../models/by_name.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
 import { countOutcomes } from "../../pipeline/outcome_counts.ts";
 import { prepare } from "../../pipeline/pipeline.ts";
-import { interpret } from "../../normalize/records/interpret.ts";
-import { readStandard } from "../../normalize/standard/read_standard.ts";
+import { interpret } from "../../reading/normalize/records/interpret.ts";
+import { readStandard } from "../../reading/normalize/standard/read_standard.ts";
 import {
   chunksOf,
   jsonLines,

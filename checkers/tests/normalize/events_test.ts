@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readRecords } from "../../formats/read.ts";
+import { readRecords } from "../../reading/formats/read.ts";
 import {
   jsonLines,
   readText,

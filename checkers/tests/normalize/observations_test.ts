@@ -6,7 +6,7 @@ import {
   verdictOn,
 } from "@glomers/test-support/histories";
 import { check, readHistory } from "../../mod.ts";
-import { type CheckResult, type Validity } from "../../result.ts";
+import { type CheckResult, type Validity } from "../../findings/result.ts";
 
 /** Returns a log in which each record ends before the next one starts. */
 const logOf = (records: readonly object[]): string =>

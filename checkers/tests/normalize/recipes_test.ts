@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
-import { type EventFields, HistoryError } from "../../formats/format.ts";
-import { Assumptions } from "../../normalize/assumptions.ts";
-import { Mapping } from "../../normalize/mapping.ts";
-import { Decoder } from "../../normalize/records/decoder.ts";
+import {
+  type EventFields,
+  HistoryError,
+} from "../../reading/formats/format.ts";
+import { Assumptions } from "../../reading/normalize/assumptions.ts";
+import { Mapping } from "../../reading/normalize/mapping.ts";
+import { Decoder } from "../../reading/normalize/records/decoder.ts";
 import { Random } from "@glomers/common/random";
 import { searchSeeds, tries } from "@glomers/test-support";
 

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { jsonLinesOf } from "../../compact/json_lines.ts";
-import { readRecords } from "../../formats/read.ts";
-import { knownModel } from "../../models/by_name.ts";
+import { jsonLinesOf } from "../../history/compact/json_lines.ts";
+import { readRecords } from "../../reading/formats/read.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
 import {
   canCheckStandard,
   checkStandard,
 } from "../../pipeline/standard_pipeline.ts";
-import { interpret } from "../../normalize/records/interpret.ts";
-import { readStandard } from "../../normalize/standard/read_standard.ts";
-import { standardReadings } from "../../questions/standard_readings.ts";
-import { quantiles, type Validity } from "../../result.ts";
-import { latenciesOf } from "../../run/latencies.ts";
+import { interpret } from "../../reading/normalize/records/interpret.ts";
+import { readStandard } from "../../reading/normalize/standard/read_standard.ts";
+import { standardReadings } from "../../reading/questions/standard_readings.ts";
+import { quantiles, type Validity } from "../../findings/result.ts";
+import { latenciesOf } from "../../checks/run/latencies.ts";
 import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/common/random";
 import { damage, registerRecords } from "../oracles/register_files.ts";

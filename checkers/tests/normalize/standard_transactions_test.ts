@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
-import { type EventFields, HistoryError } from "../../formats/format.ts";
-import { listAppend } from "../../models/schemas.ts";
-import { normalize } from "../../normalize/normalize.ts";
+import {
+  type EventFields,
+  HistoryError,
+} from "../../reading/formats/format.ts";
+import { listAppend } from "../../reading/models/schemas.ts";
+import { normalize } from "../../reading/normalize/normalize.ts";
 import {
   interpret,
   type InterpretedHistory,
-} from "../../normalize/records/interpret.ts";
-import { standardCommits } from "../../normalize/standard/standard_transactions.ts";
+} from "../../reading/normalize/records/interpret.ts";
+import { standardCommits } from "../../reading/normalize/standard/standard_transactions.ts";
 import { Random } from "@glomers/common/random";
 import { searchSeeds, tries } from "@glomers/test-support";
 

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { check, HistoryError, type Op } from "../../mod.ts";
-import { ROLES } from "../../formats/field_names.ts";
+import { ROLES } from "../../reading/formats/field_names.ts";
 import fc from "@glomers/test-support/fast-check";
 import {
   CLEAN_FILE,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History, type Op } from "../../history.ts";
+import { type History, type Op } from "../../history/history.ts";
 
 /**
  * An operation on a register. `begin` and `end` are the indices of its events.

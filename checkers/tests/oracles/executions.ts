@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Op } from "../../history.ts";
+import { type Op } from "../../history/history.ts";
 import { type Random } from "@glomers/common/random";
 
 export type ObjectName =

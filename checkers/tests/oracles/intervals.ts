@@ -4,7 +4,10 @@
  *
  * @module
  */
-import { type Interval, type Model } from "../../linearizability/model.ts";
+import {
+  type Interval,
+  type Model,
+} from "../../checks/linearizability/model.ts";
 import { type Random } from "@glomers/common/random";
 
 /**

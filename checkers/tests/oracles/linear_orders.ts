@@ -6,7 +6,12 @@
  * @module
  */
 import fc from "@glomers/test-support/fast-check";
-import { type History, type Op, type OpType, pairs } from "../../history.ts";
+import {
+  type History,
+  type Op,
+  type OpType,
+  pairs,
+} from "../../history/history.ts";
 import { hasOrder } from "./intervals.ts";
 
 /** An operation's request, with its result if it succeeded. */

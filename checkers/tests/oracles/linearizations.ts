@@ -7,8 +7,11 @@ import {
   DEFAULT_LIMITS,
   linearize,
   numbered,
-} from "../../linearizability/search/linearize.ts";
-import { type Interval, type Model } from "../../linearizability/model.ts";
+} from "../../checks/linearizability/search/linearize.ts";
+import {
+  type Interval,
+  type Model,
+} from "../../checks/linearizability/model.ts";
 import {
   casRegister,
   fencedMutex,
@@ -26,8 +29,8 @@ import {
   type SetOperation,
   stack,
   unorderedQueue,
-} from "../../linearizability/models/mod.ts";
-import { search } from "../../linearizability/search/search.ts";
+} from "../../checks/linearizability/models/mod.ts";
+import { search } from "../../checks/linearizability/search/search.ts";
 import { Random } from "@glomers/common/random";
 import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type History, type Op, pairs } from "../../history.ts";
+import { type History, type Op, pairs } from "../../history/history.ts";
 
 type Mop = readonly [f: string, key: unknown, value: unknown];
 

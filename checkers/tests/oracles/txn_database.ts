@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type History, type Op } from "../../history.ts";
+import { type History, type Op } from "../../history/history.ts";
 import { Random } from "@glomers/common/random";
 
 /**

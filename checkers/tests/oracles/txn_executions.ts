@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History, pairs } from "../../history.ts";
+import { type History, pairs } from "../../history/history.ts";
 
 /** A written version, encoded as a key followed by a value or list element. */
 export type Version = string;

@@ -6,7 +6,7 @@
  * @module
  */
 import { Random } from "@glomers/common/random";
-import { type History, type Op } from "../../history.ts";
+import { type History, type Op } from "../../history/history.ts";
 
 export type Write = "w" | "append";
 

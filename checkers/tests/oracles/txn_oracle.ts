@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { type History } from "../../history.ts";
+import { type History } from "../../history/history.ts";
 import { isSerializable } from "./serial_orders.ts";
 import {
   addEdge,

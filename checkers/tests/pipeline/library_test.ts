@@ -170,7 +170,7 @@ Deno.test("library: every format has a name, a description and an example", () =
 
 Deno.test("library: the checkers depend on neither the simulator nor APIs specific to Deno or Node.js", () => {
   const names = [...transitiveImportsOf("checkers/mod.ts")];
-  assert.ok(names.includes("checkers/result.ts"));
+  assert.ok(names.includes("checkers/findings/result.ts"));
   const allowed =
     /^(checkers|lib|workbench\/(common|flags))\/|^papaparse$|^pure-rand\//;
   assert.deepEqual(names.filter((name) => !allowed.test(name)), []);

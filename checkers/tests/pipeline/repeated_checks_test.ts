@@ -1,8 +1,8 @@
 /** Tests that an invalid log is checked again only if that could explain it. */
 import assert from "node:assert/strict";
-import { interpret } from "../../normalize/records/interpret.ts";
-import { checkers } from "../../models/by_name.ts";
-import { type Checker } from "../../models/definition.ts";
+import { interpret } from "../../reading/normalize/records/interpret.ts";
+import { checkers } from "../../reading/models/by_name.ts";
+import { type Checker } from "../../reading/models/definition.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
 
 /** Checks sequential operations, and counts the calls of the model's checker. */

@@ -15,13 +15,19 @@ import {
   withIrrelevantColumns,
 } from "@glomers/test-support/histories";
 import { needs, trials } from "@glomers/test-support";
-import { type EventFields, HistoryError } from "../../formats/format.ts";
-import { readRecords } from "../../formats/read.ts";
-import { knownModel } from "../../models/by_name.ts";
-import { normalize, type Normalized } from "../../normalize/normalize.ts";
-import { interpret } from "../../normalize/records/interpret.ts";
-import { OBSERVATIONS } from "../../observations/observation.ts";
-import { isRecord } from "../../normalize/values.ts";
+import {
+  type EventFields,
+  HistoryError,
+} from "../../reading/formats/format.ts";
+import { readRecords } from "../../reading/formats/read.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
+import {
+  normalize,
+  type Normalized,
+} from "../../reading/normalize/normalize.ts";
+import { interpret } from "../../reading/normalize/records/interpret.ts";
+import { OBSERVATIONS } from "../../history/observation.ts";
+import { isRecord } from "../../reading/normalize/values.ts";
 
 interface Log {
   readonly records: readonly EventFields[];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { anomalyTypes } from "../../result.ts";
-import { checkQueue, checkTotalQueue } from "../../queues/queue.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import { checkQueue, checkTotalQueue } from "../../checks/queues/queue.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
 import { loadWording, trials, tries } from "@glomers/test-support";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkAvailability } from "../../run/availability.ts";
+import { checkAvailability } from "../../checks/run/availability.ts";
 import { history, op } from "@glomers/test-support/histories";
 
 Deno.test("availability: the required fraction of operations must succeed", () => {

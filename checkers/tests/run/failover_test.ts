@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { NEMESIS, type Op } from "../../history.ts";
-import { checkFailover } from "../../run/failover.ts";
+import { NEMESIS, type Op } from "../../history/history.ts";
+import { checkFailover } from "../../checks/run/failover.ts";
 import { ErrorCode } from "@glomers/maelstrom";
-import { type CheckResult } from "../../result.ts";
+import { type CheckResult } from "../../findings/result.ts";
 
 /** An event whose `at` field is its time in seconds. */
 type Event = Partial<Op> & { readonly at: number };

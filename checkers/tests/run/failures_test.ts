@@ -3,8 +3,8 @@
  * request.
  */
 import assert from "node:assert/strict";
-import { summarizeFailures } from "../../run/failures.ts";
-import { type Op } from "../../history.ts";
+import { summarizeFailures } from "../../findings/failures.ts";
+import { type Op } from "../../history/history.ts";
 import {
   integer,
   json,

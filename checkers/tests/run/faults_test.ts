@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { countFaults, faultPeriods, meanwhile } from "../../run/faults.ts";
-import { NEMESIS, type Op } from "../../history.ts";
+import {
+  countFaults,
+  faultPeriods,
+  meanwhile,
+} from "../../checks/run/faults.ts";
+import { NEMESIS, type Op } from "../../history/history.ts";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type History, NEMESIS, type Op } from "../../history.ts";
-import { checkRecovery } from "../../run/recovery.ts";
-import { anomalyTypes } from "../../result.ts";
+import { type History, NEMESIS, type Op } from "../../history/history.ts";
+import { checkRecovery } from "../../checks/run/recovery.ts";
+import { anomalyTypes } from "../../findings/result.ts";
 import { plain } from "../../findings/sentence.ts";
 import { uniqueIds } from "@glomers/solutions";
 import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";

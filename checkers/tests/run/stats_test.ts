@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkStats } from "../../run/stats.ts";
-import { toStoredResult } from "../../result.ts";
+import { checkStats } from "../../checks/run/stats.ts";
+import { toStoredResult } from "../../findings/result.ts";
 import { stringifyJson } from "@glomers/common";
 import { toEdn } from "@glomers/store";
 import { history, op } from "@glomers/test-support/histories";

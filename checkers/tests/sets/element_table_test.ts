@@ -1,7 +1,7 @@
 /** Tests the lookup table for the elements of a set. */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { ElementTable } from "../../sets/element_table.ts";
+import { ElementTable } from "../../checks/sets/element_table.ts";
 import { tries } from "@glomers/test-support";
 
 Deno.test("element table: behaves like a map for any keys in any order", () => {

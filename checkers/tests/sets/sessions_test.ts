@@ -7,8 +7,11 @@ import {
   type Node,
   type Program,
 } from "@glomers/maelstrom";
-import { checkCounter } from "../../counters/counter.ts";
-import { checkCounterSessions, checkSetSessions } from "../../sets/sessions.ts";
+import { checkCounter } from "../../checks/counters/counter.ts";
+import {
+  checkCounterSessions,
+  checkSetSessions,
+} from "../../checks/sets/sessions.ts";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { type Event, history, op } from "@glomers/test-support/histories";

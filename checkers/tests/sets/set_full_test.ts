@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../sets/set_full.ts";
-import { NEMESIS, type Op } from "../../history.ts";
+import { checkSetFull } from "../../checks/sets/set_full.ts";
+import { NEMESIS, type Op } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

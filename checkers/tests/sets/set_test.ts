@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkCausalReverse } from "../../workloads/causal_reverse.ts";
-import { anomalyTypes } from "../../result.ts";
-import { checkSet } from "../../sets/set.ts";
-import { checkSetFull } from "../../sets/set_full.ts";
-import { type History } from "../../history.ts";
+import { checkCausalReverse } from "../../checks/workloads/causal_reverse.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import { checkSet } from "../../checks/sets/set.ts";
+import { checkSetFull } from "../../checks/sets/set_full.ts";
+import { type History } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
 import { loadWording, trials, tries } from "@glomers/test-support";

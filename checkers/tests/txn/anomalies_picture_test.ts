@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { check } from "../../mod.ts";
-import { type Op, type OpType } from "../../history.ts";
+import { type Op, type OpType } from "../../history/history.ts";
 
 const picture = Deno.readTextFileSync(
   new URL("../../../docs/pictures/anomalies.svg", import.meta.url),

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkListAppend } from "../../txn/list/list_append.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
-import { type History, type Op } from "../../history.ts";
+import { checkListAppend } from "../../checks/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
+import { type History, type Op } from "../../history/history.ts";
 import {
   isSerializable,
   isSnapshotIsolated,

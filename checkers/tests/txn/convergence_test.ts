@@ -4,8 +4,8 @@ import { txn } from "@glomers/solutions";
 import {
   checkConvergence,
   needsSecondRound,
-} from "../../txn/register/convergence.ts";
-import { type History, type Op } from "../../history.ts";
+} from "../../checks/txn/register/convergence.ts";
+import { type History, type Op } from "../../history/history.ts";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { findingTypes } from "@glomers/test-support/evidence";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { type History, type Op } from "../../history.ts";
+import { type History, type Op } from "../../history/history.ts";
 import { check as checkHistory } from "../../pipeline/check_history.ts";
-import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
+import { checkRwRegisterFromInitial } from "../../reading/models/transaction_initial_values.ts";
 import {
   checkRwRegister,
   searchRwRegister,
-} from "../../txn/register/rw_register.ts";
+} from "../../checks/txn/register/rw_register.ts";
 import { Random } from "@glomers/common/random";
 import { assertVerified } from "@glomers/test-support/evidence";
 import { runDatabase } from "../oracles/txn_database.ts";

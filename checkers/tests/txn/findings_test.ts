@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type History } from "../../history.ts";
-import { checkListAppend } from "../../txn/list/list_append.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { type History } from "../../history/history.ts";
+import { checkListAppend } from "../../checks/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { randomTransactions } from "../oracles/txn_histories.ts";
 import {

@@ -7,7 +7,7 @@ import {
   transactionHistory,
 } from "@glomers/test-support/histories";
 import { check } from "../../mod.ts";
-import { explainedTypes } from "../../result.ts";
+import { explainedTypes } from "../../findings/result.ts";
 
 const CASES = [
   ["lost update", "r x 1, w x 2\nr x 1, w x 3"],

@@ -5,13 +5,13 @@ import {
   canonical,
   consistencyModelNames,
   weakerThan,
-} from "../../dependencies/consistency_models.ts";
-import { type History } from "../../history.ts";
-import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
-import { anomalyTypes } from "../../result.ts";
-import { hasNoDependencies } from "../../txn/each_model.ts";
-import { checkLevels } from "../../txn/levels/check_levels.ts";
-import { checkListAppend } from "../../txn/list/list_append.ts";
+} from "../../checks/dependencies/consistency_models.ts";
+import { type History } from "../../history/history.ts";
+import { checkRwRegisterFromInitial } from "../../reading/models/transaction_initial_values.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import { hasNoDependencies } from "../../checks/txn/each_model.ts";
+import { checkLevels } from "../../checks/txn/levels/check_levels.ts";
+import { checkListAppend } from "../../checks/txn/list/list_append.ts";
 import { runDatabase } from "../oracles/txn_database.ts";
 import {
   randomTransactions,

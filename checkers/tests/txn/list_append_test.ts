@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Random } from "@glomers/common/random";
-import { type History } from "../../history.ts";
+import { type History } from "../../history/history.ts";
 import { checkListAppend } from "../oracles/txn_checkers.ts";
 import {
   history,

@@ -3,8 +3,8 @@ import {
   canonical,
   consistencyModelNames,
   weakerThan,
-} from "../../dependencies/consistency_models.ts";
-import { worst } from "../../result.ts";
+} from "../../checks/dependencies/consistency_models.ts";
+import { worst } from "../../findings/result.ts";
 import { checkListAppend, checkRwRegister } from "../oracles/txn_checkers.ts";
 import { history, transactionHistory } from "@glomers/test-support/histories";
 import { triedOf } from "@glomers/test-support";

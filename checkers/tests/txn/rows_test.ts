@@ -8,14 +8,14 @@ import {
   tableLog,
   type TableTransaction,
 } from "../oracles/table_database.ts";
-import { readRecords } from "../../formats/read.ts";
-import { knownModel } from "../../models/by_name.ts";
-import { interpret } from "../../normalize/records/interpret.ts";
+import { readRecords } from "../../reading/formats/read.ts";
+import { knownModel } from "../../reading/models/by_name.ts";
+import { interpret } from "../../reading/normalize/records/interpret.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
-import { anomalyTypes, type CheckResult } from "../../result.ts";
+import { anomalyTypes, type CheckResult } from "../../findings/result.ts";
 import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
-import { withDeadline } from "../../util/deadline.ts";
+import { withDeadline } from "../../history/util/deadline.ts";
 import { chunksOf } from "@glomers/test-support/histories";
 import { needs, searchSeed, sized } from "@glomers/test-support";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { anomalyTypes } from "../../result.ts";
-import { type Op } from "../../history.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import { type Op } from "../../history/history.ts";
 import { checkRwRegister } from "../oracles/txn_checkers.ts";
 import {
   type Event,

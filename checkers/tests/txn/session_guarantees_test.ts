@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { type History, pairs } from "../../history.ts";
+import { type History, pairs } from "../../history/history.ts";
 import { checkRwRegister } from "../oracles/txn_checkers.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { randomTransactions } from "../oracles/txn_histories.ts";

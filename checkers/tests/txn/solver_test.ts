@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { Random } from "@glomers/common/random";
-import { Rel } from "../../dependencies/cycles.ts";
-import { EdgeList } from "../../dependencies/graph.ts";
-import { INITIAL, registersOf } from "../../txn/register/registers.ts";
-import { prohibitedBy } from "../../txn/result.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
-import { minimalCore } from "../../txn/solver/core.ts";
-import { decide } from "../../txn/solver/decide.ts";
+import { Rel } from "../../checks/dependencies/cycles.ts";
+import { EdgeList } from "../../checks/dependencies/graph.ts";
+import { INITIAL, registersOf } from "../../checks/txn/register/registers.ts";
+import { prohibitedBy } from "../../checks/txn/result.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
+import { minimalCore } from "../../checks/txn/solver/core.ts";
+import { decide } from "../../checks/txn/solver/decide.ts";
 import {
   IndexedProblem,
   isWitness,
@@ -14,14 +14,14 @@ import {
   type SolverEdge,
   type SolverLevel,
   type WriterPair,
-} from "../../txn/solver/problem.ts";
-import { type Proof, prove } from "../../txn/solver/prove.ts";
-import { Sat } from "../../txn/solver/sat.ts";
-import { decideOrder } from "../../txn/register/strong.ts";
-import { transactions } from "../../txn/transactions.ts";
+} from "../../checks/txn/solver/problem.ts";
+import { type Proof, prove } from "../../checks/txn/solver/prove.ts";
+import { Sat } from "../../checks/txn/solver/sat.ts";
+import { decideOrder } from "../../checks/txn/register/strong.ts";
+import { transactions } from "../../checks/txn/transactions.ts";
 import { Anomalies } from "../../findings/anomalies.ts";
-import { checkRegisters } from "../../txn/register/reads.ts";
-import { RegisterVersions } from "../../txn/register/versions.ts";
+import { checkRegisters } from "../../checks/txn/register/reads.ts";
+import { RegisterVersions } from "../../checks/txn/register/versions.ts";
 import { runDatabase } from "../oracles/txn_database.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording, searchSeeds, tries } from "@glomers/test-support";

@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { listed, loadWording } from "@glomers/test-support";
 import { describeFindings } from "@glomers/test-support/evidence";
 import { transactionHistory } from "@glomers/test-support/histories";
-import { checkLevels } from "../../txn/levels/check_levels.ts";
-import { checkListAppend } from "../../txn/list/list_append.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { checkLevels } from "../../checks/txn/levels/check_levels.ts";
+import { checkListAppend } from "../../checks/txn/list/list_append.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,8 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { INITIAL, type Registers } from "../../txn/register/registers.ts";
-import { checkRwRegister } from "../../txn/register/rw_register.ts";
-import { violations, type VisibilityLevel } from "../../txn/register/weak.ts";
+import {
+  INITIAL,
+  type Registers,
+} from "../../checks/txn/register/registers.ts";
+import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
+import {
+  violations,
+  type VisibilityLevel,
+} from "../../checks/txn/register/weak.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording, trials } from "@glomers/test-support";
 import { describeFindings } from "@glomers/test-support/evidence";

@@ -1,23 +1,26 @@
 import assert from "node:assert/strict";
-import { consistencyModelNames } from "../../dependencies/consistency_models.ts";
+import { consistencyModelNames } from "../../checks/dependencies/consistency_models.ts";
 import { Anomalies } from "../../findings/anomalies.ts";
-import { type History, type Op } from "../../history.ts";
+import { type History, type Op } from "../../history/history.ts";
 import {
   checkListAppend,
   searchListAppend,
-} from "../../txn/list/list_append.ts";
-import { ListVersions } from "../../txn/list/versions.ts";
-import { checkRegisters } from "../../txn/register/reads.ts";
+} from "../../checks/txn/list/list_append.ts";
+import { ListVersions } from "../../checks/txn/list/versions.ts";
+import { checkRegisters } from "../../checks/txn/register/reads.ts";
 import {
   checkRwRegister,
   searchRwRegister,
-} from "../../txn/register/rw_register.ts";
-import { RegisterVersions } from "../../txn/register/versions.ts";
-import { type SolverLevel } from "../../txn/solver/problem.ts";
-import { transactions } from "../../txn/transactions.ts";
-import { type TimeOrder } from "../../txn/witness/observations.ts";
-import { isValidExecution } from "../../txn/witness/replay.ts";
-import { proveLists, proveRegisters } from "../../txn/witness/witness.ts";
+} from "../../checks/txn/register/rw_register.ts";
+import { RegisterVersions } from "../../checks/txn/register/versions.ts";
+import { type SolverLevel } from "../../checks/txn/solver/problem.ts";
+import { transactions } from "../../checks/txn/transactions.ts";
+import { type TimeOrder } from "../../checks/txn/witness/observations.ts";
+import { isValidExecution } from "../../checks/txn/witness/replay.ts";
+import {
+  proveLists,
+  proveRegisters,
+} from "../../checks/txn/witness/witness.ts";
 import { Random } from "@glomers/common/random";
 import { runDatabase } from "../oracles/txn_database.ts";
 import {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { type BankOptions, checkBank } from "../../workloads/bank.ts";
-import { anomalyTypes } from "../../result.ts";
+import { type BankOptions, checkBank } from "../../checks/workloads/bank.ts";
+import { anomalyTypes } from "../../findings/result.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

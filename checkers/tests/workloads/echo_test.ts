@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkEcho } from "../../workloads/echo.ts";
+import { checkEcho } from "../../checks/workloads/echo.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
 Deno.test("echo: a reply with a different payload is invalid", () => {

@@ -3,10 +3,13 @@
  */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { checkCausalRegister } from "../../workloads/causal_register.ts";
-import { checkLongFork } from "../../workloads/long_fork.ts";
-import { anomalyTypes } from "../../result.ts";
-import { checkG2, checkSequential } from "../../workloads/g2_and_sequential.ts";
+import { checkCausalRegister } from "../../checks/workloads/causal_register.ts";
+import { checkLongFork } from "../../checks/workloads/long_fork.ts";
+import { anomalyTypes } from "../../findings/result.ts";
+import {
+  checkG2,
+  checkSequential,
+} from "../../checks/workloads/g2_and_sequential.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording, tries } from "@glomers/test-support";
 

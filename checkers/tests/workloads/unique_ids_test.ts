@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkUniqueIds } from "../../workloads/unique_ids.ts";
+import { checkUniqueIds } from "../../checks/workloads/unique_ids.ts";
 import { history, op } from "@glomers/test-support/histories";
 
 Deno.test("unique-ids: a duplicate ID of any type is detected", () => {

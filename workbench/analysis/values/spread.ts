@@ -164,7 +164,7 @@ function spread(run: RunDocument): Spread {
   };
 }
 
-/** Classifies a value in the same way as checkers/sets/set_full.ts. */
+/** Classifies a value in the same way as checkers/checks/sets/set_full.ts. */
 function statusOf(draft: Draft, staleFor: number): SpreadValue["status"] {
   const { lastPresent, lastAbsent, known, isRefused, isMissing } = draft;
   const isPresent = lastPresent !== undefined &&

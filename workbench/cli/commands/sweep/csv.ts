@@ -3,7 +3,7 @@
  *
  * @module
  */
-// @ts-types="../../../../checkers/formats/csv/papaparse.d.ts"
+// @ts-types="../../../../checkers/reading/formats/csv/papaparse.d.ts"
 import Papa from "papaparse";
 import { FIGURES, type Sweep, type SweepRow } from "@glomers/search/sweep";
 

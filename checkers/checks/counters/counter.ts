@@ -1,0 +1,354 @@
+/**
+ * Checks Maelstrom's `g-counter` and `pn-counter`, which are eventually
+ * consistent counters.
+ *
+ * @module
+ */
+import {
+  MAX_FINDINGS,
+  nothingRead,
+  uncheckable,
+} from "../../findings/anomalies.ts";
+import {
+  type CheckResult,
+  withStricterFindings,
+} from "../../findings/result.ts";
+import {
+  counted,
+  countLeading,
+  integerOf,
+  isInteger,
+  stringifyJson,
+} from "@glomers/common";
+import { explainWrongRead, readStep } from "./wrong_reads.ts";
+import { say, type Sentence, token } from "../../findings/sentence.ts";
+import { describedDraft } from "../../findings/build.ts";
+import { type Draft, type FindingGroup } from "../../findings/finding.ts";
+import { reported } from "../../findings/stories.ts";
+import { displayValue, eventName } from "../../findings/words.ts";
+import { type History, type Op, pairs } from "../../history/history.ts";
+import { PossibleSums } from "../../history/util/sums.ts";
+import { unknownResult } from "../../findings/unknown_result.ts";
+
+/** The most ranges of sums that the details of a result and a message list. */
+const MAX_STORED_RANGES = 10_000;
+const MAX_SHOWN_RANGES = 50;
+
+/** An add that did not fail. */
+interface Add {
+  readonly delta: bigint;
+  /** The index of its invocation. */
+  readonly begin: number;
+  readonly isAcknowledged: boolean;
+}
+
+/** The possible final values of a counter after a given set of adds. */
+interface Sums {
+  /** The counter's value if only the acknowledged adds took effect. */
+  readonly definite: bigint;
+  readonly indeterminateCount: number;
+  readonly acceptable: PossibleSums;
+}
+
+function sumsOf(initial: bigint, adds: readonly Add[]): Sums {
+  let definite = initial;
+  const indeterminate: bigint[] = [];
+  for (const { delta, isAcknowledged } of adds) {
+    if (isAcknowledged) definite += delta;
+    else indeterminate.push(delta);
+  }
+  return {
+    definite,
+    indeterminateCount: indeterminate.length,
+    acceptable: new PossibleSums(definite, indeterminate),
+  };
+}
+
+export interface CounterOptions {
+  /**
+   * Whether final reads must be equal.
+   *
+   * @default {false}
+   */
+  readonly checkConvergence?: boolean;
+  /**
+   * The counter's initial value.
+   *
+   * @default {0n}
+   */
+  readonly initial?: bigint;
+}
+
+/**
+ * Checks that each final read is the sum of all acknowledged adds and a subset
+ * of the indeterminate adds. Different nodes may include different subsets,
+ * because an indeterminate add may still be in flight. With `checkConvergence`,
+ * the final reads of all nodes must also be equal.
+ *
+ * Reads before the final reads may be arbitrarily stale. Unlike Maelstrom, this
+ * checker still requires each such read to lie between the lowest and highest
+ * sums that the adds invoked so far can produce.
+ */
+export function checkCounter(
+  history: History,
+  { checkConvergence = false, initial = 0n }: CounterOptions = {},
+): CheckResult {
+  const adds: Add[] = [];
+  for (const { invoke, complete } of pairs(history)) {
+    if (invoke.f !== "add") continue;
+    if (complete?.type !== "fail" && !isInteger(invoke.value)) {
+      return uncheckable(
+        new Error(
+          `${eventName(invoke)} adds ${
+            stringifyJson(invoke.value ?? null)
+          }, which ` +
+            "is not an integer",
+        ),
+      );
+    }
+    if (complete?.type === "fail" || !isInteger(invoke.value)) continue;
+    adds.push({
+      delta: BigInt(invoke.value),
+      begin: invoke.index,
+      isAcknowledged: complete?.type === "ok",
+    });
+  }
+  // An add that began after a read completed cannot affect that read.
+  const sumsByCount = new Map<number, Sums>();
+  const sumsBefore = (index: number): Sums =>
+    sumsByCount.getOrInsertComputed(
+      countLeading(adds.length, (i) => adds[i].begin < index),
+      (count) => sumsOf(initial, adds.slice(0, count)),
+    );
+  const { acceptable, indeterminateCount } = sumsBefore(Infinity);
+  const reads = history.filter((op) =>
+    op.f === "read" && op.type === "ok" && op.final === true
+  );
+  const isAcceptable = (read: Op, sum = read.value): boolean | undefined =>
+    isInteger(sum) && sumsBefore(read.index).acceptable.has(BigInt(sum));
+  const errors = reads.filter((read) => isAcceptable(read) === false);
+  const undecided = reads.filter((read) => isAcceptable(read) === undefined);
+  const drafts = errors.slice(0, MAX_FINDINGS).map((read) => {
+    const sums = sumsBefore(read.index);
+    const isPossible = (sum: bigint): boolean =>
+      isAcceptable(read, sum) === true;
+    return describedDraft("wrong", {
+      headline: finalReadHeadline(read.value ?? null, sums),
+      subject: token(read.value ?? null),
+      ...explainWrongRead(history, read, isPossible),
+    }, explainFinalRead(read, sums));
+  });
+  const operations = errors.map(({ index }) => index);
+  const wrong: FindingGroup = {
+    type: "wrong",
+    count: errors.length,
+    operations,
+    drafts,
+  };
+  const ranges = acceptable.list(MAX_STORED_RANGES);
+  const result: CheckResult = {
+    ...(reads.length === 0
+      ? nothingRead(
+        "No final read of the counter succeeded",
+      )
+      : errors.length === 0 && undecided.length > 0
+      ? undecidedResult(undecided[0], sumsBefore(undecided[0].index))
+      : { valid: errors.length === 0, ...reported([wrong]) }),
+    details: {
+      errors: errors.map(({ index, process, value }) => ({
+        index,
+        process,
+        value,
+      })),
+      finalReads: reads.map(({ value }) => value),
+      ...ranges && { acceptable: ranges.map((range) => range.map(integerOf)) },
+    },
+    forms: { errors: "list", finalReads: "list", acceptable: "list" },
+  };
+  const bounded = withBoundsCheck(result, history, initial, new Set(errors));
+  if (!checkConvergence) return bounded;
+  const compared = pairsToCompare(reads, indeterminateCount > 0);
+  const pair = compared.find(disagree);
+  return {
+    ...pair ? withDivergence(bounded, pair) : bounded,
+    applied: { "check-convergence": compared.length },
+  };
+}
+
+function undecidedResult(
+  read: Op,
+  { acceptable, indeterminateCount }: Sums,
+): CheckResult {
+  return unknownResult(
+    "undecided",
+    "The search among the possible sums reached its limit",
+    `Every final read lies between the lowest and the highest possible sum. The read at ${
+      eventName(read)
+    } ` +
+      `returned ${read.value}, within ${acceptable.lowest} to ${acceptable.highest}, but it is not known ` +
+      `whether some of the ${
+        counted(indeterminateCount, "indeterminate add")
+      } give exactly that.`,
+    [read.index],
+  );
+}
+
+function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
+  const type = "divergence";
+  const [first, second] = reads.map((read) =>
+    `${eventName(read)} returned ${stringifyJson(read.value)}`
+  );
+  const text = `counter: the final reads disagree: ${first}, but ${second}.`;
+  const operations = reads.map(({ index }) => index);
+  return withStricterFindings(result, "whether the final reads agree", {
+    type,
+    count: 1,
+    operations,
+    drafts: [describedDraft(type, { steps: reads.map(readStep) }, text)],
+  });
+}
+
+function explainFinalRead(
+  read: Op,
+  { definite, acceptable, indeterminateCount }: Sums,
+): string {
+  const text = `counter: the final read at ${eventName(read)} returned ` +
+    `${stringifyJson(read.value)}, but the acknowledged adds bring the ` +
+    `counter to ${definite}.`;
+  if (indeterminateCount === 0) return text;
+  const allowed =
+    acceptable.list(MAX_SHOWN_RANGES)?.map(([a, b]) =>
+      a === b ? `${a}` : `${a}..${b}`
+    ) ??
+      [`some of those from ${acceptable.lowest} to ${acceptable.highest}`];
+  return `${text} With ${counted(indeterminateCount, "indeterminate add")}, ` +
+    `the allowed values are ${allowed.join(", ")}.`;
+}
+
+function finalReadHeadline(value: unknown, { acceptable }: Sums): Sentence {
+  const count = displayValue(value);
+  if (!isInteger(value)) {
+    return say`The final count is not an integer: ${count}`;
+  }
+  const { lowest, highest } = acceptable;
+  const bound = (limit: bigint, qualifier: string): string =>
+    lowest === highest ? `${limit}` : `${qualifier} ${limit}`;
+  if (value < lowest) {
+    return say`The final count is too low: ${count} instead of ${
+      bound(lowest, "at least")
+    }`;
+  }
+  return value > highest
+    ? say`The final count is too high: ${count} instead of ${
+      bound(highest, "at most")
+    }`
+    : say`The final count is ${count}, which is not one of the possible sums`;
+}
+
+const disagree = ([a, b]: readonly Op[]): boolean =>
+  stringifyJson(a.value) !== stringifyJson(b.value);
+
+/**
+ * Pairs the final reads of one round that must be equal. An indeterminate add
+ * may take effect during the first round of final reads, so if the history has
+ * such an add, only the reads of the second round are compared.
+ */
+function pairsToCompare(
+  reads: readonly Op[],
+  hasUnknown: boolean,
+): [Op, Op][] {
+  return (hasUnknown ? [true] : [false, true]).flatMap((isAgain) => {
+    const [first, ...others] = reads.filter(({ again }) =>
+      (again === true) === isAgain
+    );
+    return others.map((other): [Op, Op] => [first, other]);
+  });
+}
+
+/**
+ * Checks whether the final reads differ and indeterminate adds could explain
+ * the difference. If so, the workload repeats the final reads and marks the
+ * second round as `again`.
+ */
+export function mayHavePendingAdds(history: History): boolean {
+  const reads = history.filter(({ f, type, final }) =>
+    f === "read" && type === "ok" && final === true
+  );
+  const hasUnknown = pairs(history).some(({ invoke, complete }) =>
+    invoke.f === "add" && complete?.type !== "ok" && complete?.type !== "fail"
+  );
+  return hasUnknown && pairsToCompare(reads, false).some(disagree);
+}
+
+/**
+ * A read whose value is lower or higher than any sum of the adds invoked so
+ * far.
+ */
+interface OutOfBounds {
+  readonly read: Op;
+  readonly least: bigint;
+  readonly most: bigint;
+}
+
+/**
+ * Adds out-of-bounds reads to a result. A read is out of bounds if it exceeds
+ * the initial value plus all positive adds invoked so far, or falls below the
+ * initial value plus all negative adds invoked so far.
+ *
+ * @param known reads that are already reported
+ */
+function withBoundsCheck(
+  result: CheckResult,
+  history: History,
+  initial: bigint,
+  known: ReadonlySet<Op>,
+): CheckResult {
+  const failed = new Set(
+    pairs(history).filter(({ complete }) => complete?.type === "fail")
+      .map(({ invoke }) => invoke),
+  );
+  let least = initial;
+  let most = initial;
+  const found: OutOfBounds[] = [];
+  for (const op of history) {
+    const { f, type, value } = op;
+    if (!isInteger(value)) continue;
+    if (f === "add" && type === "invoke" && !failed.has(op)) {
+      if (value < 0) least += BigInt(value);
+      else most += BigInt(value);
+    } else if (f === "read" && type === "ok" && !known.has(op)) {
+      if (least <= value && value <= most) continue;
+      found.push({ read: op, least, most });
+    }
+  }
+  const drafts = found.slice(0, MAX_FINDINGS)
+    .map((violation) => outOfBoundsDraft(history, violation));
+  return withStricterFindings(result, "reads before the final ones", {
+    type: "out-of-bounds",
+    count: found.length,
+    operations: found.map(({ read }) => read.index),
+    drafts,
+  });
+}
+
+function outOfBoundsDraft(
+  history: History,
+  { read, least, most }: OutOfBounds,
+): Draft {
+  const subject = token(read.value);
+  const isPossible = (sum: bigint): boolean => least <= sum && sum <= most;
+  const range = least === most ? `${least}` : `${least} to ${most}`;
+  return describedDraft(
+    "out-of-bounds",
+    {
+      headline:
+        say`A read returned ${subject}, but the adds so far allow only ${range}`,
+      subject,
+      ...explainWrongRead(history, read, isPossible),
+    },
+    `counter: the read at ${
+      eventName(read)
+    } returned ${read.value}, but the adds ` +
+      `that had begun and did not fail allow only ${range}.`,
+  );
+}

@@ -1,0 +1,213 @@
+/**
+ * Checks committed offsets, which Jepsen ignores. A client that starts
+ * consuming a key at its committed offset must not miss any message.
+ *
+ * By default the requirement is weak: at the end of the run, a node that
+ * acknowledged commits must return some offset that was committed. The node may
+ * return the most recently committed offset instead of the highest, and it need
+ * not know of commits made at other nodes. The default is this weak because
+ * many node programs store offsets in the sequentially consistent seq-kv
+ * service, or overwrite a higher offset with a lower one. If `checkConvergence`
+ * is set, every node must return the highest committed offset at the end, and
+ * the offset that a node reports must never decrease. `sharedCommits` only
+ * requires every node to return some committed offset at the end.
+ *
+ * An `assign` operation assigns keys to a client and queries their committed
+ * offsets. If it succeeds, it records the node's reply in `committed`. An
+ * unsuccessful poll records the offsets that it tried to commit in `commit`.
+ * Operations marked `final` begin after the nodes have had time to recover from
+ * the faults.
+ *
+ * @module
+ */
+
+import { capital, countLeading, type Integer } from "@glomers/common";
+import { type Anomalies } from "../../findings/anomalies.ts";
+import { assigns, isFinal, type Logs, NONE } from "./logs.ts";
+import {
+  type Commit,
+  forEachOffsetReport,
+  type OffsetReport,
+} from "./offset_reports.ts";
+import { type Description } from "../../findings/finding.ts";
+import { say } from "../../findings/sentence.ts";
+import { nameOf } from "../../findings/words.ts";
+import { offsetStep } from "./steps.ts";
+import { type Formatter } from "./words.ts";
+import { inHistoryOrder } from "../../findings/steps.ts";
+
+/** The requirements beyond the default, as described above. */
+interface CommitRules {
+  readonly checkConvergence: boolean;
+  readonly sharedCommits: boolean;
+}
+
+/** An earlier commit that sets a lower bound for a reported offset. */
+interface Bound {
+  /** The anomaly of an offset below the bound. */
+  readonly anomaly: "lost-commit" | "nonmonotonic-commit" | "stale-commit";
+  readonly commit: Commit;
+  /** The lowest offset that the node may report. */
+  readonly least: Integer;
+}
+
+/**
+ * Finds the reported offsets that are too low or too high.
+ *
+ * @returns the number of reported offsets that had to reflect some commit
+ */
+export function findCommitAnomalies(
+  logs: Logs,
+  format: Formatter,
+  anomalies: Anomalies,
+  rules: CommitRules,
+): number {
+  let compared = 0;
+  forEachOffsetReport(logs, (report) => {
+    const bounds = boundsOf(report, rules);
+    // A stale commit is allowed, so its bound is not a requirement.
+    if (bounds.some(({ anomaly }) => anomaly !== "stale-commit")) compared++;
+    const violated = bounds.find(({ least }) => report.offset < least);
+    if (violated) {
+      anomalies.add(
+        violated.anomaly,
+        () => tooLow(format, report, violated, rules),
+      );
+    }
+    const skipped = firstSkipped(logs, report);
+    if (skipped !== NONE) {
+      anomalies.add(
+        "commit-skip",
+        () => tooHigh(logs, format, report, skipped),
+      );
+    }
+  });
+  return compared;
+}
+
+/** Returns the lower bounds of a reported offset, the most serious first. */
+function boundsOf(
+  { call, prior, settled, acknowledgedHere, lowestTried }: OffsetReport,
+  { checkConvergence, sharedCommits }: CommitRules,
+): Bound[] {
+  const bounds: Bound[] = [];
+  const add = (anomaly: Bound["anomaly"], commit?: Commit, least?: Integer) => {
+    if (commit) bounds.push({ anomaly, commit, least: least ?? commit.offset });
+  };
+  if (isFinal(call)) {
+    if (checkConvergence) add("lost-commit", settled);
+    else if (sharedCommits) add("lost-commit", settled, lowestTried);
+    else add("lost-commit", acknowledgedHere, lowestTried);
+  }
+  if (checkConvergence) add("nonmonotonic-commit", prior.knownHere);
+  add("stale-commit", prior.acknowledged);
+  return bounds;
+}
+
+/**
+ * Returns the first log entry that lies below a reported offset but above every
+ * offset that a client tried to commit, or `NONE`.
+ */
+function firstSkipped(logs: Logs, report: OffsetReport): number {
+  const { offset, highestTried } = report;
+  const key = logs.find(report.key);
+  if (key === NONE) return NONE;
+  const log = logs.log(key);
+  const place = countLeading(
+    log.length,
+    (i) => logs.offsetAt[log[i]] <= highestTried,
+  );
+  const isSkipped = place < log.length && logs.offsetAt[log[place]] < offset;
+  return isSkipped ? log[place] : NONE;
+}
+
+/** Builds the anomaly of an offset that is below a bound. */
+function tooLow(
+  format: Formatter,
+  report: OffsetReport,
+  { anomaly, commit, least }: Bound,
+  { checkConvergence }: CommitRules,
+) {
+  const { call, key, offset } = report;
+  const reply = explainReport(format, report);
+  const verb = assigns(commit.call.op.f) ? "received" : "committed";
+  const earlier = `${
+    format.whoAndWhen(commit.call.op)
+  }, had ${verb} ${commit.offset}`;
+  const explanations = {
+    "lost-commit": `${reply} in the final phase, although ${earlier}` +
+      (checkConvergence
+        ? "."
+        : `, and no client had committed an offset below ${least}.`),
+    "nonmonotonic-commit": `${reply}, although ${earlier} at the same node.`,
+    "stale-commit": `${reply}, although ${earlier}.`,
+  };
+  return {
+    key,
+    offset,
+    committed: least,
+    ops: [commit.call.op.index, call.op.index],
+    describe: () => describeOffsets(key, commit, report),
+    explanation: explanations[anomaly],
+  };
+}
+
+/** Builds the anomaly of an offset that makes a client miss a log entry. */
+function tooHigh(
+  logs: Logs,
+  format: Formatter,
+  report: OffsetReport,
+  skipped: number,
+) {
+  const { call, key, offset, highestTried } = report;
+  return {
+    key,
+    offset,
+    committed: highestTried === NONE ? null : highestTried,
+    op: call.op.index,
+    describe: () => ({
+      headline: say`The committed offset of ${
+        nameOf(key)
+      } is ${`${offset}`}, but no client had committed such a high offset`,
+      steps: [offsetStep(call, key, offset)],
+    }),
+    explanation: `${explainReport(format, report)}, although ` +
+      (highestTried === NONE
+        ? "no client had committed an offset"
+        : `the highest committed offset was ${highestTried}`) +
+      `. A client that starts at ${offset} misses ` +
+      `${format.message(logs.messageAt.at(skipped))} at offset ` +
+      `${logs.offsetAt[skipped]}.\n` +
+      format.excerpt(logs.find(key), [logs.rankAt(skipped)]),
+  };
+}
+
+function explainReport(
+  format: Formatter,
+  { call, key, offset }: OffsetReport,
+): string {
+  return `${capital(format.whoAndWhen(call.op))}, got ` +
+    (offset === NONE ? "no committed offset" : `offset ${offset}`) +
+    ` for key "${key}"`;
+}
+
+/** Describes a reported offset that is lower than an earlier one. */
+function describeOffsets(
+  key: string,
+  earlier: Commit,
+  reply: Commit,
+): Description {
+  const node = reply.call.op.node ?? "A node";
+  const offset = reply.offset === NONE
+    ? "no committed offset"
+    : `committed offset ${reply.offset}`;
+  const verb = assigns(earlier.call.op.f) ? "reported" : "committed";
+  return {
+    headline: say`${node} reported ${offset} for ${
+      nameOf(key)
+    }, after offset ${`${earlier.offset}`} had been ${verb}`,
+    steps: inHistoryOrder(
+      [earlier, reply].map(({ call, offset }) => offsetStep(call, key, offset)),
+    ),
+  };
+}

@@ -1,0 +1,61 @@
+/**
+ * Builds the reports of the writes in a log of SQL statements.
+ *
+ * @module
+ */
+import { type Statement } from "./words.ts";
+import { type Report } from "../../observations/reports.ts";
+import { canonicalJson } from "@glomers/common";
+import { checkpoint } from "../../../history/util/checkpoint.ts";
+
+/** Returns the report of each successful write. */
+export function statementReports(
+  all: readonly Statement[],
+): Map<Statement, Report> {
+  const versionOf = ({ request, value }: Statement): string =>
+    canonicalJson([request.key ?? null, value]);
+  let mentions: Map<string, Statement[]> | undefined;
+  const reports = new Map<Statement, Report>();
+  for (const row of all) {
+    checkpoint();
+    const { f, cells, responseLine: line } = row;
+    if (cells === undefined) continue;
+    const isRefused = row.count === 0;
+    const isNewValue = (): boolean =>
+      Boolean(row.value) &&
+      (mentions ??= Map.groupBy(all, versionOf)).get(versionOf(row))?.length ===
+        1;
+    reports.set(row, { f, cells, line, isRefused, hasReply: true, isNewValue });
+  }
+  return reports;
+}
+
+/**
+ * Returns the reports of one transaction, with their places among its steps.
+ *
+ * @param rows the statements that no rollback to a savepoint has undone
+ * @param effective the statements whose steps the transaction has
+ */
+export function placeReports(
+  rows: readonly Statement[],
+  effective: ReadonlySet<Statement>,
+  reports: ReadonlyMap<Statement, Report>,
+  stepsOf: (row: Statement) => readonly unknown[],
+): Report[] {
+  const placed: Report[] = [];
+  let step = 0;
+  for (const row of rows) {
+    const report = reports.get(row);
+    const { key = null } = row.request;
+    if (report?.isRefused && key !== null) {
+      placed.push({ ...report, place: { key, step } });
+    }
+    if (!effective.has(row)) continue;
+    const steps = stepsOf(row);
+    if (report && steps.length === 1 && Array.isArray(steps[0])) {
+      placed.push({ ...report, place: { key: steps[0][1], step } });
+    }
+    step += steps.length;
+  }
+  return placed;
+}
