@@ -163,7 +163,7 @@ export const anomalyNames = {
   ),
   "nothing-succeeded": failedRequests(
     "nothing succeeded",
-    "No operation succeeded, so the history proves nothing.",
+    "No operation succeeded, or no transaction that tried to write or had any step, so the history proves nothing.",
     "No operation succeeded",
   ),
   "nothing-read": withTraits({ ...INCONCLUSIVE, needsFinalReads: true })(

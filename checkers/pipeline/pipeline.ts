@@ -7,11 +7,10 @@
  */
 import { CompactHistory } from "../history/compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
-import { DELETES } from "../findings/deletes.ts";
 import { findingsOf } from "../findings/from_prose.ts";
-import { HistoryError, show } from "../reading/formats/format.ts";
+import { HistoryError } from "../reading/formats/format.ts";
 import { withFileLines } from "../reading/formats/merge.ts";
-import { type History, NEMESIS, type Op } from "../history/history.ts";
+import { type History, NEMESIS } from "../history/history.ts";
 import {
   unknownFunction,
   UnknownFunctionError,
@@ -26,8 +25,6 @@ import {
 } from "../reading/normalize/records/interpret.ts";
 import { anomalyTypes, type CheckResult, combine } from "../findings/result.ts";
 import { withTypes } from "../findings/types_differ.ts";
-import { isPair } from "../history/util/keyed.ts";
-import { counted } from "@glomers/common";
 import {
   type Checker,
   type ModelOptions,
@@ -40,6 +37,8 @@ import {
 } from "../reading/questions/questions.ts";
 import { checkerFor } from "../reading/sql/judging/checker.ts";
 import { explainRealTime } from "./real_time_notes.ts";
+import { checkWithOpenTransactions } from "./open_transactions.ts";
+import { requireSubstance } from "./vacuous.ts";
 import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../reading/models/unchecked.ts";
 import { unknownResult } from "../findings/unknown_result.ts";
@@ -225,7 +224,11 @@ function checkEvents(
   { checker, history, checkerOptions, isVerbatim, ambiguous, truncated = [] }:
     Prepared<History>,
 ): CheckResult {
-  let result = checker.check(history, checkerOptions);
+  let result = checkWithOpenTransactions(
+    history,
+    (events) => checker.check(events, checkerOptions),
+    checker.name === "list-append",
+  );
   if (ambiguous !== undefined) {
     const { recording } = ambiguous;
     const ambiguities = ambiguous.ambiguities.filter(({ isUnchecked }) =>
@@ -264,9 +267,7 @@ function checkEvents(
   if (truncated.length > 0) result = truncatedResult(result, truncated);
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.
-  return isVerbatim
-    ? result
-    : requireValues(history, requireSuccess(history, result));
+  return isVerbatim ? result : requireSubstance(history, result);
 }
 
 /** Checks whether a violation in a log of statements may depend on an ambiguity. */
@@ -396,50 +397,6 @@ function truncatedResult(
     }. If each client flushes a request ` +
       "to its log before sending it, add --map truncated=ignore to confirm " +
       `the violation. ${findingsOf(result).at(0)?.details[0] ?? ""}`,
-  );
-}
-
-/** Makes a valid verdict unknown if all reads and writes lack a value. */
-function requireValues(history: History, result: CheckResult): CheckResult {
-  const isWrite = ({ f }: Op): boolean => f === "write" || f === "put";
-  const hasValue = ({ process, value }: Op): boolean =>
-    process !== NEMESIS && ((isPair(value) ? value[1] : value) ?? "") !== "";
-  if (result.valid !== true || history.some(hasValue)) return result;
-  if (
-    !history.some((op) =>
-      isWrite(op) && op.type === "invoke" && !(DELETES in op)
-    )
-  ) return result;
-  return combine(
-    unknownResult(
-      "unjudged-operation",
-      "No operation has a value",
-      "Every value that was read or written is empty, so the history proves " +
-        "nothing. If the values are in another field, add --map value=FIELD.",
-    ),
-    result,
-  );
-}
-
-/** Makes the verdict unknown if no operation succeeded. */
-function requireSuccess(history: History, result: CheckResult): CheckResult {
-  const isClient = ({ process }: Op): boolean => process !== NEMESIS;
-  const isSuccess = (event: Op): boolean =>
-    isClient(event) && event.type === "ok";
-  if (result.valid === false || history.some(isSuccess)) return result;
-  const clients = history.filter(isClient);
-  const count = clients.filter(({ type }) => type === "invoke").length;
-  const failure = clients.find(({ error }) => error !== undefined);
-  return combine(
-    unknownResult(
-      "nothing-succeeded",
-      "No operation succeeded",
-      `The history has ${counted(count, "operation")} and none succeeded, so ` +
-        "it proves nothing." +
-        (failure ? ` The first error is ${show(failure.error)}.` : ""),
-      failure ? [failure.index] : [],
-    ),
-    result,
   );
 }
 

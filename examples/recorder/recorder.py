@@ -1,4 +1,4 @@
-import itertools, json, threading, time
+import contextlib, inspect, itertools, json, sys, threading, time, traceback
 
 
 class Refused(Exception):
@@ -15,17 +15,55 @@ class Transaction:
         """Notes the version that a read found, or None for a missing row."""
         self.steps.append(["r", key, version])
 
+    def search(self, keys, found):
+        """Notes a read of every key that could match. found maps keys to versions."""
+        keys, found = list(keys), dict(found)
+        if outside := found.keys() - set(keys):
+            raise ValueError(f"the search found keys outside its range: {outside}")
+        for key in keys:
+            self.read(key, found.get(key))
+
     def write(self, key):
         """Returns a new version to store. Call this before you send the write."""
         version = next(self.versions)
         self.steps.append(["w", key, version])
         return version
 
+    def delete(self, key):
+        """Notes a delete. Call this before you send it."""
+        self.steps.append(["w", key, None])
+
+    def unchanged(self, key):
+        """Takes back the write or delete just noted, because it changed no row."""
+        if not self.steps or self.steps[-1][:2] != ["w", key]:
+            raise ValueError(f"the last step is not a write or delete of {key!r}")
+        self.steps.pop()
+
+    @contextlib.contextmanager
+    def savepoint(self):
+        """Yields a function to call after each ROLLBACK TO this savepoint."""
+        start, is_open = len(self.steps), True
+
+        def rolled_back():
+            if not is_open:
+                raise ValueError("the block of this savepoint has ended")
+            del self.steps[start:]
+
+        try:
+            yield rolled_back
+        finally:
+            is_open = False
+
+
+def is_unfinished(result):
+    """Checks whether a function has returned without running its body."""
+    return inspect.isawaitable(result) or inspect.isgenerator(result)
+
 
 class Recorder:
     def __init__(self, path):
         self.file, self.lock = open(path, "w"), threading.Lock()
-        self.versions = itertools.count(1)
+        self.versions, self.errors = itertools.count(1), itertools.count()
 
     def event(self, type, process, f, value, **more):
         with self.lock:  # keeps the lines in the order of the events
@@ -41,7 +79,13 @@ class Recorder:
         except Exception as error:
             type = "fail" if isinstance(error, Refused) else "info"
             self.event(type, process, f, value, error=repr(error))
+            if type == "info" and next(self.errors) == 0:
+                frames = traceback.extract_tb(error.__traceback__)
+                calls = ", ".join(f"{f.filename}:{f.lineno}" for f in frames if f.filename != __file__)
+                print(f"The first unexpected exception: {error!r} ({calls})", file=sys.stderr)
             return type == "fail"
+        if is_unfinished(result):
+            raise TypeError("the recorder does not await, so pass a plain function")
         self.event("ok", process, f, result)
         return True
 
@@ -50,7 +94,7 @@ class Recorder:
         transaction = Transaction(self.versions)
 
         def run():
-            call(transaction)
-            return transaction.steps
+            result = call(transaction)
+            return result if is_unfinished(result) else transaction.steps
 
         return self.perform(process, "txn", transaction.steps, run)

@@ -7,6 +7,7 @@ import { folderWith } from "@glomers/test-support/system";
 import {
   recorder,
   Refused,
+  type Transaction,
   transactions,
 } from "../../../examples/recorder/recorder.ts";
 import { check, readHistory } from "../../mod.ts";
@@ -93,9 +94,109 @@ Deno.test("a transaction that may have committed must list its steps somewhere",
     event("ok", 1, [["r", "x", 1]]),
   ];
   await assert.rejects(
-    verdictOn(jsonLines(events)),
-    /line 1: .*lists its steps/,
+    verdictOn(jsonLines([...events, { type: "info", process: 0, f: "txn" }])),
+    /line 4: .*lists its steps/,
   );
   const timedOut = [...events, event("info", 0, [["w", "x", 1]])];
   assert.equal(await verdictOn(jsonLines(timedOut)), true);
 });
+
+/** The steps that both recorders must note for the same calls. */
+const STEPS = [["r", 1, null], ["r", 2, 7], ["w", 1, 1], ["w", 2, null], [
+  "w",
+  4,
+  4,
+]];
+
+async function lastEventOf(
+  body: (transaction: Transaction) => Promise<unknown>,
+) {
+  using folder = folderWith({});
+  const path = `${folder.path}/history.jsonl`;
+  await transactions(recorder(path))(0, body);
+  return JSON.parse(Deno.readTextFileSync(path).trim().split("\n").at(-1)!);
+}
+
+Deno.test("the TypeScript recorder notes searches and deletes, and takes back only what had no effect", async () => {
+  const { type, value } = await lastEventOf(async (transaction) => {
+    transaction.search([1, 2], [[2, 7]]);
+    transaction.write(1);
+    transaction.write(3);
+    transaction.unchanged(3);
+    assert.throws(() => transaction.unchanged(3), /not a write/);
+    assert.throws(
+      () => transaction.search([1], [["1", 7]]),
+      /outside its range/,
+    );
+    const late = await transaction.savepoint(async (outer) => {
+      transaction.delete(2);
+      await transaction.savepoint((rolledBack) => {
+        transaction.write(5);
+        return Promise.resolve(rolledBack());
+      });
+      transaction.write(4);
+      return outer;
+    });
+    assert.throws(late, /has ended/);
+  });
+  assert.deepEqual([type, value], ["ok", STEPS]);
+});
+
+Deno.test("the TypeScript recorder refuses a function that returns no promise", async () => {
+  const forgetful = (() => {}) as () => never;
+  await assert.rejects(lastEventOf(forgetful), /no promise/);
+});
+
+const PYTHON_STEPS = `
+import sys
+from recorder import Recorder
+
+def refuses(call, *arguments):
+    try:
+        call(*arguments)
+    except (TypeError, ValueError):
+        return True
+
+def run(transaction):
+    transaction.search([1, 2], {2: 7})
+    transaction.write(1)
+    transaction.write(3)
+    transaction.unchanged(3)
+    assert refuses(transaction.unchanged, 3) and refuses(transaction.search, [1], {"1": 7})
+    with transaction.savepoint() as outer:
+        transaction.delete(2)
+        with transaction.savepoint() as rolled_back:
+            transaction.write(5)
+            rolled_back()
+        transaction.write(4)
+    assert refuses(outer)
+
+async def never_runs(transaction):
+    pass
+
+recorder = Recorder(sys.argv[1])
+assert recorder.transact(0, run)
+assert refuses(recorder.transact, 1, lambda transaction: never_runs(transaction))
+for process in 2, 3:
+    recorder.transact(process, lambda transaction: {}[f"typo {process}"])
+`;
+
+Deno.test(
+  "the Python recorder notes the same steps, refuses a coroutine and prints the first exception",
+  needs("python3", "slow"),
+  () => {
+    using folder = folderWith({});
+    const path = `${folder.path}/history.jsonl`;
+    const args = ["-B", "-c", PYTHON_STEPS, path];
+    const { status, stderr } = spawnSync("python3", args, {
+      cwd: EXAMPLES,
+      encoding: "utf8",
+    });
+    assert.equal(status, 0, stderr);
+    assert.deepEqual(
+      JSON.parse(Deno.readTextFileSync(path).split("\n")[1]).value,
+      STEPS,
+    );
+    assert.deepEqual(stderr.match(/typo \d/g), ["typo 2"]);
+  },
+);

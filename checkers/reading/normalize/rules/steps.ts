@@ -58,7 +58,7 @@ export function* possibleCommits(
 export const steps: Rule = {
   name: "steps",
   apply(context, assume) {
-    requireKnownSteps(context.operations);
+    requireKnownSteps(context);
     for (const operation of context.operations) {
       const { schema, argument, result } = operation;
       if (schema.asStep !== undefined) {
@@ -81,16 +81,18 @@ export const steps: Rule = {
 
 /**
  * Rejects a history whose steps are known only from the completions, if one of
- * those is missing. A read of that transaction's writes would seem to be garbage.
+ * those omits them. A read of that transaction's writes would seem to be garbage.
+ * The pipeline handles a transaction that has no completion at all.
  */
-function requireKnownSteps(operations: readonly RuleOperation[]): void {
+function requireKnownSteps({ operations, style }: RuleContext): void {
   const lengthOf = (steps: unknown) =>
     Array.isArray(steps) ? steps.length : undefined;
   const empty = operations.filter(({ schema, argument }) =>
     schema.kind === "transaction" && lengthOf(argument) === 0
   );
-  const open = empty.find(({ outcome, result }) =>
-    outcome !== "ok" && outcome !== "fail" && lengthOf(result) === undefined
+  const open = empty.find(({ outcome, result, recorded }) =>
+    outcome !== "ok" && outcome !== "fail" && lengthOf(result) === undefined &&
+    (style !== "events" || recorded.response !== undefined)
   );
   if (open === undefined || !empty.some(({ result }) => lengthOf(result))) {
     return;

@@ -1,0 +1,126 @@
+/** Tests the verdicts on recorded tests that did nothing, or that were stopped. */
+import assert from "node:assert/strict";
+import { chunksOf, jsonLines } from "@glomers/test-support/histories";
+import { check, readHistory } from "../../mod.ts";
+
+type Step = readonly [name: string, key: string, value: unknown];
+
+const begin = (process: number) => ({
+  type: "invoke",
+  process,
+  f: "txn",
+  value: [],
+});
+const end = (process: number, type: string, ...value: Step[]) => ({
+  type,
+  process,
+  f: "txn",
+  value,
+});
+const whole = (
+  process: number,
+  type: string,
+  ...steps: Step[]
+) => [begin(process), end(process, type, ...steps)];
+
+async function verdictOn(
+  events: object[],
+  level: string = "strict-serializable",
+  model: "rw-register" | "list-append" = "rw-register",
+) {
+  const history = await readHistory(chunksOf(jsonLines(events)));
+  return check(history, model, { consistencyModels: [level] }).valid;
+}
+
+const readsNothing = [
+  ...whole(8, "ok", ["r", "x", null]),
+  ...whole(8, "ok", ["r", "x", null]),
+];
+
+Deno.test("a test whose writes all failed, or whose transactions are empty, is unknown at every level", async () => {
+  for (
+    const level of ["read-committed", "serializable", "strict-serializable"]
+  ) {
+    for (const type of ["info", "fail"]) {
+      assert.equal(
+        await verdictOn(
+          [...whole(0, type, ["w", "x", 1]), ...readsNothing],
+          level,
+        ),
+        "unknown",
+      );
+    }
+    assert.equal(
+      await verdictOn([...whole(0, "ok"), ...whole(0, "ok")], level),
+      "unknown",
+    );
+  }
+});
+
+Deno.test("a read-only test keeps its verdict, and so does one that read an indeterminate or failed write", async () => {
+  assert.equal(await verdictOn(readsNothing), true);
+  for (const [type, expected] of [["info", true], ["fail", false]] as const) {
+    assert.equal(
+      await verdictOn([
+        ...whole(0, type, ["w", "x", 1]),
+        ...whole(1, "ok", ["r", "x", 1]),
+      ]),
+      expected,
+    );
+  }
+});
+
+const writeSkew = [
+  begin(0),
+  begin(1),
+  end(0, "ok", ["r", "a", null], ["w", "b", 1]),
+  end(1, "ok", ["r", "b", null], ["w", "a", 2]),
+];
+const written = whole(0, "ok", ["w", "x", 3]);
+const OPEN = begin(9);
+
+Deno.test("open transactions hide no anomaly that does not depend on them", async () => {
+  const unexplained = whole(2, "ok", ["r", "x", 4]);
+  assert.equal(await verdictOn([...writeSkew, OPEN]), false);
+  assert.equal(await verdictOn([...writeSkew, OPEN, ...unexplained]), false);
+  assert.equal(await verdictOn([...written, ...unexplained, OPEN]), false);
+  assert.equal(
+    await verdictOn([
+      OPEN,
+      ...written,
+      ...whole(0, "ok", ["w", "x", 5]),
+      ...whole(2, "ok", ["r", "x", 3]),
+    ]),
+    false,
+  );
+});
+
+Deno.test("a read is not blamed for what an open transaction may have written, retried or deleted", async () => {
+  assert.equal(
+    await verdictOn([...written, OPEN, ...whole(2, "ok", ["r", "x", 3])]),
+    true,
+  );
+  assert.equal(
+    await verdictOn([...written, OPEN, ...whole(2, "ok", ["r", "x", 4])]),
+    true,
+  );
+  assert.notEqual(
+    await verdictOn([
+      ...written,
+      ...whole(9, "fail", ["w", "x", 4]),
+      OPEN,
+      ...whole(2, "ok", ["r", "x", 4]),
+    ]),
+    false,
+  );
+  assert.equal(
+    await verdictOn([...written, OPEN, ...whole(2, "ok", ["r", "x", null])]),
+    "unknown",
+  );
+  const appended = [
+    ...whole(0, "ok", ["append", "x", 1]),
+    OPEN,
+    ...whole(2, "ok", ["r", "x", [1, 2]]),
+  ];
+  assert.equal(await verdictOn(appended, undefined, "list-append"), true);
+});
