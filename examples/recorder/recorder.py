@@ -8,8 +8,8 @@ class Refused(Exception):
 class Transaction:
     """The steps of one transaction, for the model rw-register."""
 
-    def __init__(self, versions):
-        self.steps, self.versions = [], versions
+    def __init__(self, versions, on_rollback=lambda writes: None):
+        self.steps, self.versions, self.on_rollback = [], versions, on_rollback
 
     def read(self, key, version):
         """Notes the version that a read found, or None for a missing row."""
@@ -47,7 +47,15 @@ class Transaction:
         def rolled_back():
             if not is_open:
                 raise ValueError("the block of this savepoint has ended")
-            del self.steps[start:]
+            kept, writes = [], []
+            for step in self.steps[start:]:
+                if step[0] == "w":
+                    writes.append(step)
+                elif all(key != step[1] for _, key, _ in writes):
+                    kept.append(step)  # The application has seen this, and may act on it.
+            self.steps[start:] = kept
+            if writes:
+                self.on_rollback(writes)
 
         try:
             yield rolled_back
@@ -91,7 +99,12 @@ class Recorder:
 
     def transact(self, process, call):
         """Like perform, for a function that runs and commits a Transaction."""
-        transaction = Transaction(self.versions)
+
+        def on_rollback(writes):  # These count as a failed transaction of their own.
+            for type in "invoke", "fail":
+                self.event(type, f"savepoint of {process}", "txn", writes)
+
+        transaction = Transaction(self.versions, on_rollback)
 
         def run():
             result = call(transaction)

@@ -17,7 +17,7 @@ export function recorder(path: string) {
   };
   /** Runs an operation. Returns false if its outcome is indeterminate. */
   return async (
-    process: number,
+    process: number | string,
     f: string,
     value: unknown,
     call: () => Promise<unknown>,
@@ -61,6 +61,7 @@ export interface Transaction {
 function transactionOf(
   steps: unknown[][],
   nextVersion: () => number,
+  onRollback: (writes: unknown[][]) => void,
 ): Transaction {
   const read = (key: unknown, version: unknown) =>
     void steps.push(["r", key, version ?? null]);
@@ -95,7 +96,15 @@ function transactionOf(
       try {
         return await block(() => {
           if (!isOpen) throw new Error("the block of this savepoint has ended");
-          steps.splice(start);
+          const writes: unknown[][] = [];
+          for (const step of steps.splice(start)) {
+            if (step[0] === "w") writes.push(step);
+            // The application has seen such a read, and may act on it.
+            else if (writes.every(([, key]) => key !== step[1])) {
+              steps.push(step);
+            }
+          }
+          if (writes.length > 0) onRollback(writes);
         });
       } finally {
         isOpen = false;
@@ -115,7 +124,11 @@ export function transactions(perform: ReturnType<typeof recorder>) {
     call: (transaction: Transaction) => Promise<unknown>,
   ): Promise<boolean> => {
     const steps: unknown[][] = [];
-    const transaction = transactionOf(steps, () => ++lastVersion);
+    const transaction = transactionOf(steps, () => ++lastVersion, (writes) =>
+      // These count as a failed transaction of their own.
+      perform(`savepoint of ${process}`, "txn", writes, () => {
+        throw new Refused("rolled back");
+      }));
     let isAwaited = true;
     const run = async () => {
       const result = call(transaction);

@@ -103,6 +103,10 @@ Deno.test("a transaction that may have committed must list its steps somewhere",
 
 /** The steps that both recorders must note for the same calls. */
 const STEPS = [["r", 1, null], ["r", 2, 7], ["w", 1, 1], ["w", 2, null], [
+  "r",
+  6,
+  null,
+], [
   "w",
   4,
   4,
@@ -131,7 +135,8 @@ Deno.test("the TypeScript recorder notes searches and deletes, and takes back on
     const late = await transaction.savepoint(async (outer) => {
       transaction.delete(2);
       await transaction.savepoint((rolledBack) => {
-        transaction.write(5);
+        transaction.read(5, transaction.write(5));
+        transaction.read(6, null);
         return Promise.resolve(rolledBack());
       });
       transaction.write(4);
@@ -166,7 +171,8 @@ def run(transaction):
     with transaction.savepoint() as outer:
         transaction.delete(2)
         with transaction.savepoint() as rolled_back:
-            transaction.write(5)
+            transaction.read(5, transaction.write(5))
+            transaction.read(6, None)
             rolled_back()
         transaction.write(4)
     assert refuses(outer)
@@ -194,9 +200,27 @@ Deno.test(
     });
     assert.equal(status, 0, stderr);
     assert.deepEqual(
-      JSON.parse(Deno.readTextFileSync(path).split("\n")[1]).value,
+      JSON.parse(Deno.readTextFileSync(path).split("\n")[3]).value,
       STEPS,
     );
     assert.deepEqual(stderr.match(/typo \d/g), ["typo 2"]);
   },
 );
+
+Deno.test("a read of a version that a savepoint rolled back is an aborted read, and not garbage", async () => {
+  using folder = folderWith({});
+  const path = `${folder.path}/history.jsonl`;
+  const transact = transactions(recorder(path));
+  await transact(0, (writer) =>
+    writer.savepoint(async (rolledBack) => {
+      const version = writer.write("x");
+      await transact(1, (reader) => Promise.resolve(reader.read("x", version)));
+      rolledBack();
+      writer.write("y");
+    }));
+  const history = await readHistory(chunksOf(Deno.readTextFileSync(path)));
+  const at = (level: string) =>
+    check(history, "rw-register", { consistencyModels: [level] });
+  assert.equal(at("read-committed").findings?.[0].type, "G1a");
+  assert.notEqual(at("read-uncommitted").valid, false);
+});
