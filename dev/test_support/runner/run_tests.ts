@@ -9,9 +9,13 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { findTestFiles } from "./find_tests.ts";
+import { cpuFileOf } from "./slowest.ts";
 import { runSuite } from "./suite.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+
+/** The report of a complete run. */
+const REPORT = ".deno/tests.xml";
 
 const CHECKS: ReadonlyMap<string, readonly string[]> = new Map([
   ["--with-fmt", ["fmt", "--check"]],
@@ -28,6 +32,9 @@ Deno.exit(
   await runSuite({
     files: namesFiles ? [] : findTestFiles().map((path) => ROOT + path),
     args,
+    cpuFile: args.includes(`--junit-path=${REPORT}`)
+      ? cpuFileOf(REPORT)
+      : undefined,
     checks: Deno.args.map((arg) => CHECKS.get(arg))
       .filter((check) => check !== undefined),
   }),

@@ -1,10 +1,16 @@
 /**
  * Prints the slowest tests and files in a report from `deno test --junit-path`.
- * No reporter of Deno sorts them by duration.
+ * No reporter of Deno sorts them by duration. If the run has measured CPU time, the
+ * costliest files follow.
  *
  * @module
  */
+import { existsSync } from "node:fs";
+
 const COUNT = 10;
+
+/** Returns the file beside a report that has the CPU time of each test. */
+export const cpuFileOf = (report: string): string => `${report}.cpu.json`;
 
 interface Took {
   readonly name: string;
@@ -44,7 +50,7 @@ function printSlowest(title: string, groups: Map<string, Took[]>): void {
     label,
     time: tests.reduce((sum, { time }) => sum + time, 0),
   })).sort((a, b) => b.time - a.time);
-  console.log(`The slowest ${title}, in seconds beside the other tests:`);
+  console.log(title);
   for (const { label, time } of totals.slice(0, COUNT)) {
     console.log(`${time.toFixed(1).padStart(6)}  ${label}`);
   }
@@ -53,8 +59,24 @@ function printSlowest(title: string, groups: Map<string, Took[]>): void {
 if (import.meta.main) {
   const tests = testsIn(Deno.readTextFileSync(Deno.args[0]));
   printSlowest(
-    "tests",
+    "The slowest tests, in seconds beside the other tests:",
     Map.groupBy(tests, ({ file, name }) => `${file}: ${name}`),
   );
-  printSlowest("test files", Map.groupBy(tests, ({ file }) => file));
+  const byFile = (tests: Took[]) => Map.groupBy(tests, ({ file }) => file);
+  printSlowest(
+    "The slowest test files, in seconds beside the other tests:",
+    byFile(tests),
+  );
+  const cpuFile = cpuFileOf(Deno.args[0]);
+  if (existsSync(cpuFile)) {
+    const seconds = new Map<string, number>(
+      JSON.parse(Deno.readTextFileSync(cpuFile)),
+    );
+    printSlowest(
+      "The costliest test files, in CPU seconds:",
+      byFile(
+        tests.map((test) => ({ ...test, time: seconds.get(test.name) ?? 0 })),
+      ),
+    );
+  }
 }

@@ -8,6 +8,7 @@
 import { fileURLToPath } from "node:url";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { folderWith } from "../system/files.ts";
+import { CpuMeter } from "./cpu_meter.ts";
 import { Deadline, DEFAULT_DEADLINE } from "./deadline.ts";
 import { testEnvironment } from "./environment.ts";
 import { runInGroup } from "./process_group.ts";
@@ -55,13 +56,15 @@ export interface Suite {
   readonly args: readonly string[];
   /** The arguments of Deno for each check. The checks run in this order. */
   readonly checks: readonly (readonly string[])[];
+  /** The file for the CPU time of each test, which a run with the slow tests writes. */
+  readonly cpuFile?: string;
   /** The time after which a test is treated as hanging, in seconds. */
   readonly timeout?: number;
 }
 
 /** Runs a suite, prints its report, and returns the exit code. */
 export async function runSuite(
-  { files, args, checks, timeout = DEFAULT_DEADLINE }: Suite,
+  { files, args, checks, cpuFile, timeout = DEFAULT_DEADLINE }: Suite,
 ): Promise<number> {
   const stop = new AbortController();
   for (const signal of SIGNALS) {
@@ -77,8 +80,12 @@ export async function runSuite(
     isInteractive ? Infinity : timeout,
     folder.path,
   );
+  using meter = cpuFile && RUNS_EVERY_TEST && Deno.build.os === "linux"
+    ? new CpuMeter(folder.path, cpuFile)
+    : undefined;
+  const preloads = meter ? [deadline.flag, meter.flag] : [deadline.flag];
   const [status] = await Promise.all([
-    runInGroup(testCommand([deadline.flag, ...threads, ...args]), {
+    runInGroup(testCommand([...preloads, ...threads, ...args]), {
       env: {
         DENO_JOBS: `${THREADS}`,
         ...testEnvironment(),
@@ -86,7 +93,11 @@ export async function runSuite(
       },
       signal: stop.signal,
       deadline: deadline.signal,
-      onOutput: (line) => isCondensed ? reporter.read(line) : console.log(line),
+      onOutput(line) {
+        meter?.read(line);
+        if (isCondensed) reporter.read(line);
+        else console.log(line);
+      },
       onError(line) {
         reporter.erase();
         console.error(line);
