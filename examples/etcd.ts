@@ -2,7 +2,7 @@
 /**
  * Forwards `lin-kv` requests to etcd's HTTP API. GLOMERS_ETCD_URLS lists the
  * members, separated by commas: n0 uses the first, n1 the second, and so on.
- * The argument is the kind of reads. See docs/histories.md.
+ * The argument is the kind of reads. See docs/live_databases.md.
  */
 import { ErrorCode, RpcError, run } from "../lib/maelstrom.ts";
 

@@ -2,7 +2,7 @@
 /**
  * Forwards `txn-list-append` transactions to the PostgreSQL server at
  * GLOMERS_DATABASE_URL. The argument is the isolation level, such as
- * `repeatable-read`. See docs/histories.md.
+ * `repeatable-read`. See docs/live_databases.md.
  */
 // deno-lint-ignore-file no-import-prefix -- only this file needs the driver
 // @ts-types="npm:@types/pg@8"

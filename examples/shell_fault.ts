@@ -1,7 +1,7 @@
 /**
  * A fault that runs the shell commands in GLOMERS_FAULT_BEGIN and
  * GLOMERS_FAULT_END, with a random node's name in $NODE. The commands are not
- * recorded, because they may contain a password. See docs/histories.md.
+ * recorded, because they may contain a password. See docs/live_databases.md.
  */
 import { spawnSync } from "node:child_process";
 import { env } from "node:process";

@@ -1,5 +1,5 @@
 /**
- * Verifies the table of servers in docs/histories.md against the servers that
+ * Verifies the table of servers in docs/live_databases.md against the servers that
  * `.ci/databases` has started. The argument is a folder for the stored runs.
  *
  * @module
