@@ -12,12 +12,14 @@ import {
 } from "../sql/reading/database_meanings.ts";
 import { type Meaning } from "../normalize/mapping.ts";
 import { type RuleContext } from "../normalize/operation.ts";
+import { isBlank } from "../normalize/values.ts";
 import {
   IMPOSSIBLE_WRITE,
   type Observation,
   type Seen,
 } from "../../history/observation.ts";
 import {
+  type Cells,
   countIn,
   isEmpty,
   type Report,
@@ -53,6 +55,7 @@ export class WriteObserver {
       }
     }
     const { database } = context.mapping;
+    const zeros = new Map<string, ReportedField>();
     for (const report of reports) {
       const { f, line, isRefused, cells: { previous } } = report;
       if (report.hintsAtCondition) this.#conditionLines.set(fold(f), line);
@@ -64,6 +67,11 @@ export class WriteObserver {
       if (isEmpty(previous)) this.#recordsAbsence.add(f);
       else if (previous.value || previous.isMapped) {
         this.#examples.set(f, previous);
+      } else zeros.set(f, previous);
+    }
+    for (const [f, zero] of zeros) {
+      if (!this.#examples.has(f) && this.#isRecorded(f, zero)) {
+        this.#examples.set(f, zero);
       }
     }
   }
@@ -81,6 +89,31 @@ export class WriteObserver {
     return { f: fold(f), seen, isRefused, ...place };
   }
 
+  /**
+   * Checks whether a SQL log means the zeros that fill a function's previous
+   * values. They may be the default of an unset field if statements that replace
+   * nothing have them too.
+   */
+  #isRecorded(f: string, { field, value }: ReportedField): boolean {
+    const { statements } = this.context.recording;
+    if (statements === undefined) return false;
+    const isPadded = statements.some(({ f, kind, request, response }) =>
+      (kind !== "write" || fold(f) === "insert") &&
+      !isBlank(response?.unused?.[field] ?? request.unused?.[field])
+    );
+    return !isPadded || fold(f) === "update" &&
+        statements.some((row) => row.kind === "write" && row.value === value);
+  }
+
+  /** Checks for a SQL statement that cannot have taken effect without a row. */
+  #needsRow(f: string, cells: Cells): boolean {
+    const { recording, mapping } = this.context;
+    const name = fold(f);
+    return recording.statements !== undefined && NEEDS_KEY.test(name) &&
+      (name === "update" || Boolean(countIn(cells.rows))) &&
+      mapping.meaningOf("missing", name) !== "ok";
+  }
+
   #previous({ f, cells, isRefused, hasReply }: Report): Seen | undefined {
     const example = this.#examples.get(f);
     const isOmitted = example && hasReply && !this.#recordsAbsence.has(f);
@@ -89,6 +122,7 @@ export class WriteObserver {
     if (previous === undefined) return undefined;
     const { field, value, isMapped } = previous;
     if (isRefused && !value) return undefined;
+    if (isEmpty(previous) && this.#needsRow(f, cells)) return undefined;
     // The recorder may never set the field for this function.
     const isExpected = isMapped && this.#examples.size === 0;
     if (example === undefined && !isExpected) return undefined;
