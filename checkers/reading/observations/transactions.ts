@@ -17,6 +17,7 @@ import { hasNoDependencies } from "../../checks/txn/each_model.ts";
 import { type Analysis } from "../../checks/txn/levels/analysis.ts";
 import { type LevelOptions } from "../../checks/txn/levels/check_levels.ts";
 import { checkRwRegister } from "../../checks/txn/register/rw_register.ts";
+import { undecidedResult } from "../../checks/txn/result.ts";
 import { asReads } from "./as_reads.ts";
 import { type Observation, OBSERVATIONS } from "../../history/observation.ts";
 import {
@@ -120,7 +121,7 @@ function refine(
       counts: analysis.counts,
       result: result.valid === false
         ? impossibleResult(history, model, result)
-        : limitResult(model),
+        : undecided(model, result),
     };
   }
   const isStronger = proven !== undefined &&
@@ -129,6 +130,16 @@ function refine(
     ...analysis,
     proven: analysis.proven && (isStronger ? proven : model),
   };
+}
+
+/** Restates why the rewritten history has no verdict. */
+function undecided(model: string, { findings = [] }: CheckResult): CheckResult {
+  return findings.some(({ type }) => type === "uncheckable")
+    ? undecidedResult(
+      model,
+      "a write replaced a value that was written more than once",
+    )
+    : limitResult(model);
 }
 
 /** Restates a violation in the rewritten history in terms of the original one. */

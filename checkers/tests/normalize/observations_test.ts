@@ -211,6 +211,16 @@ for (const [verdicts, script, ...map] of SQL) {
   });
 }
 
+Deno.test("observations: a previous value that recurs is not blamed on a limit", async () => {
+  const steps = [put("a"), put("b", { was: "a" }), put("a", { was: "b" })]
+    .map((step) => ({ ...step, key: "x" }));
+  const { valid, report } = await verdictOn(logOf(steps), "rw-register", {
+    map: ["previous=was"],
+  });
+  assert.equal(valid, "unknown", report);
+  assert.match(report, /written more than once/);
+});
+
 Deno.test("observations: steps and single writes of transactions", async () => {
   const step = (value: string, more: object): object =>
     put(value, { key: "x", ...more });

@@ -43,3 +43,14 @@ Deno.test("an UPSERT without a previous value found no row", async () => {
   assert.equal(await verdictOn("UPSERT,1, UPSERT,2,1 SELECT,2,"), true);
   assert.equal(await verdictOn("UPSERT,1, UPSERT,2,1 UPSERT,3,"), false);
 });
+
+Deno.test("a value that recurs does not hide the loss of one that does not", async () => {
+  const script = "INSERT,5, UPDATE,6,5 UPDATE,6,5 UPDATE,7,6 SELECT,7,";
+  assert.equal(await verdictOn(script), false);
+});
+
+Deno.test("a previous value that recurs comes from its latest write", async () => {
+  const script = "INSERT,5, UPDATE,6,5 UPDATE,5,6 UPDATE,6,5";
+  assert.equal(await verdictOn(`${script} UPDATE,7,6 SELECT,7,`), true);
+  assert.equal(await verdictOn(`${script} UPDATE,7,5 SELECT,7,`), "unknown");
+});

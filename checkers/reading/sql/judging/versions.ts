@@ -12,7 +12,11 @@ import {
   type Pair,
   pairs,
 } from "../../../history/history.ts";
-import { OBSERVATIONS, observationsOf } from "../../../history/observation.ts";
+import {
+  type Observation,
+  OBSERVATIONS,
+  observationsOf,
+} from "../../../history/observation.ts";
 import {
   TIMED_ACCESSES,
   type TimedInvocation,
@@ -33,7 +37,8 @@ const eventOf = ({ invoke, complete }: Pair): Op =>
   complete?.type === "ok" ? complete : invoke;
 
 /**
- * Returns the versions that were read and that have several possible sources.
+ * Returns the versions that were read, or reported as previous values, and that
+ * have several possible sources.
  *
  * @param initial the versions with which rows can have started
  */
@@ -50,6 +55,11 @@ export function repeatedVersions(
       if (value === null) continue;
       if (f === "r") read.set(versionOf(key, value), step);
       else writers.getOrInsert(versionOf(key, value), new Set()).add(pair);
+    }
+    if (pair.complete?.type !== "ok") continue;
+    for (const { key, seen } of observationsOf(pair.invoke)) {
+      if (typeof seen !== "object") continue;
+      read.set(versionOf(key, seen.value), ["r", key, seen.value]);
     }
   }
   return new Map(
@@ -164,6 +174,25 @@ export function withLikelySources(
     return (isStale ? earlier : later ?? earlier)?.pair;
   }
 
+  /** Attributes the previous values that a transaction's writes report. */
+  function observationsWithSources(pair: Pair): Observation[] {
+    const firstWrites = new Map<string, number>();
+    for (const [i, [f, key]] of stepsOf(eventOf(pair)).entries()) {
+      if (f !== "r") firstWrites.getOrInsert(canonicalJson(key), i);
+    }
+    return observationsOf(pair.invoke).map((observation) => {
+      const { key, seen, step = 0 } = observation;
+      if (typeof seen !== "object") return observation;
+      const version = versionOf(key, seen.value);
+      if (!versions.has(version)) return observation;
+      const isOwn = (firstWrites.get(canonicalJson(key)) ?? step) < step;
+      const source = isOwn ? pair : sourceOf(pair, key, version);
+      return source
+        ? { ...observation, seen: { value: tagged(seen.value, source) } }
+        : observation;
+    });
+  }
+
   const rewritten = new Map<Op, Op>();
   for (const pair of transactions) {
     checkpoint();
@@ -180,7 +209,9 @@ export function withLikelySources(
           : sourceOf(pair, key, version);
         return source ? [f, key, tagged(value, source)] : step;
       });
-      rewritten.set(event, { ...event, value });
+      const observed = event === pair.invoke && OBSERVATIONS in event &&
+        { [OBSERVATIONS]: observationsWithSources(pair) };
+      rewritten.set(event, { ...event, value, ...observed });
     }
   }
   return history.map((event) => rewritten.get(event) ?? event);
