@@ -1,7 +1,7 @@
 /** Tests that a fault in a SQL log never passes, and that its correct twin does. */
 import assert from "node:assert/strict";
 import { chunksOf, jsonLines } from "@glomers/test-support/histories";
-import { check, HistoryError, readHistory } from "../../mod.ts";
+import { check, HistoryError, type Op, readHistory } from "../../mod.ts";
 import { checked, reportOn } from "./sql_scripts.ts";
 
 const verdictOn = async (...args: Parameters<typeof checked>) =>
@@ -88,6 +88,45 @@ Deno.test("an increment cannot start from a value that was overwritten", async (
     "a,INSERT,x,10,1 b,SELECT,x,10 a,UPDATE,x,50,1 " + `b,UPDATE,x,${sum},1,5`;
   assert.deepEqual(await answersTo(script(15)), ["--map ignore=extra"]);
   assert.equal(await verdictOn(script(55)), true);
+});
+
+/** Returns a script of UPDATEs, each given as a stored value and a difference. */
+const incrementsOf = (...updates: [sum: number, delta: number][]): string =>
+  updates.map(([sum, delta]) => `a,UPDATE,x,${sum},1,${delta}`).join(" ") +
+  ` a,SELECT,x,${updates.at(-1)?.[0]}`;
+
+Deno.test("increments may start from a row that is older than the log", async () => {
+  assert.equal(await verdictOn(incrementsOf([9, -1], [10, 1], [9, -1])), true);
+  assert.equal(await verdictOn(incrementsOf([11, 1], [12, 1], [13, 1])), true);
+});
+
+Deno.test("neither a row's start nor a later write excuses a lost increment", async () => {
+  const lost = incrementsOf([9, -1], [9, -1], [10, 1]);
+  for (const script of [lost, `a,INSERT,x,10,1 ${lost}`]) {
+    assert.match(await reportOn(script), /^unknown:.*started from 10/s);
+  }
+});
+
+Deno.test("overlapping increments may start from a row that is older than the log", async () => {
+  for (
+    const [first, second, third] of [["9,-1", "10,1", "8,-2"], [
+      "8,1",
+      "9,1",
+      "10,1",
+    ]]
+  ) {
+    const text = [
+      "session,op,key,value,delta,rowcount,start_ms,end_ms",
+      `a,UPDATE,x,${first},1,1,4`,
+      `b,UPDATE,x,${second},1,2,7`,
+      `a,UPDATE,x,${third},1,6,8`,
+      `a,SELECT,x,${third.split(",")[0]},,,9,10`,
+    ].join("\n");
+    const history = await readHistory(chunksOf(text), {
+      map: ["transaction=none"],
+    });
+    assert.equal(check(history, "rw-register").valid, true, text);
+  }
 });
 
 Deno.test("a numeric column that fits no sum is not a difference", async () => {

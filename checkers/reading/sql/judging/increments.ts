@@ -50,41 +50,106 @@ function differenceIn({ request }: Statement, field: string): number {
 const valueFieldOf = ({ request }: Statement): string =>
   fieldOf(request, isNothing(request.value) ? "input" : "value");
 
-/**
- * Returns, for each value that a row may have had, the times by which its copies
- * were replaced, latest first. The unknown values are listed under NaN.
- */
-function copiesIn(
-  row: Row,
-  { storedBy, hasRealTime }: Reading,
-): Map<number, number[]> {
+/** One occurrence of a value in a row. */
+interface Copy {
+  /** The value, or NaN if it is unknown. */
+  readonly value: number;
+  /** The time before which the row cannot have had it. */
+  readonly from: number;
+  /** The time by which it had been replaced. */
+  readonly until: number;
+}
+
+/** Returns the values that a row may have had, in the order of their writes. */
+function copiesIn(row: Row, { storedBy, hasRealTime }: Reading): Copy[] {
   const writes = row.writes.filter((write) => !isRolledBack(write));
   const commits = hasRealTime ? writes.filter(isCommitted) : [];
   const firstEnds = [...commits.map(transactionEnd), Infinity];
   for (let i = commits.length - 1; i >= 0; i--) {
     firstEnds[i] = Math.min(firstEnds[i], firstEnds[i + 1]);
   }
-  const copies = new Map<number, number[]>();
-  const add = (value: number, storedAt: number): void => {
+  const copyOf = (value: number, from: number, storedAt: number): Copy => {
     const next = countLeading(
       commits.length,
       (i) => commits[i].start <= storedAt,
     );
-    copies.getOrInsert(rounded(value), []).push(firstEnds[next]);
+    return { value: rounded(value), from, until: firstEnds[next] };
   };
-  for (const write of writes) add(storedBy(write), transactionEnd(write));
+  const copies = writes.map((write) =>
+    copyOf(
+      storedBy(write),
+      hasRealTime ? write.start : -Infinity,
+      transactionEnd(write),
+    )
+  );
+  if (wasCreated(row)) return copies;
   const isKnown = row.unexplained.length === 0 && !row.isStartAssumed;
-  if (!wasCreated(row)) add(isKnown ? numberOf(row.initial) : NaN, -Infinity);
-  for (const times of copies.values()) times.sort((a, b) => b - a || 0);
-  return copies;
+  const initial = isKnown ? numberOf(row.initial) : NaN;
+  return [copyOf(initial, -Infinity, -Infinity), ...copies];
 }
 
 /** Uses up the oldest copy that an UPDATE can have found, if there is one. */
 function takeCopy(times: number[] = [], { start }: Statement): boolean {
-  while (times.length > 0) {
-    if (times.pop()! >= start) return true;
+  const first = countLeading(times.length, (i) => times[i] < start);
+  if (first === times.length) return false;
+  // Removing the last of equal times moves the fewest elements.
+  times.splice(
+    countLeading(times.length, (i) => times[i] <= times[first]) - 1,
+    1,
+  );
+  return true;
+}
+
+/**
+ * Returns the first UPDATE for which no copy of its base is left.
+ *
+ * @param increments the UPDATEs, in the order in which they ended
+ */
+function firstUnmatched(
+  increments: readonly Statement[],
+  copies: readonly Copy[],
+  { baseOf }: Reading,
+): Statement | undefined {
+  /** The times by which the unused copies of each value were replaced, sorted. */
+  const unused = new Map<number, number[]>();
+  let next = 0;
+  return increments.find((update) => {
+    while (next < copies.length && copies[next].from <= update.end) {
+      const { value, until } = copies[next++];
+      const times = unused.getOrInsert(value, []);
+      times.splice(
+        countLeading(times.length, (i) => times[i] <= until),
+        0,
+        until,
+      );
+    }
+    return !takeCopy(unused.get(baseOf(update)), update) &&
+      !takeCopy(unused.get(NaN), update);
+  });
+}
+
+/**
+ * Checks that every base is a value that the row can have had. With the wrong
+ * sign, the bases are the values that were stored next, and the last is new.
+ */
+function explainsBases(
+  copies: readonly Copy[],
+  increments: readonly Statement[],
+  hasOpenStart: boolean,
+  { baseOf }: Reading,
+): boolean {
+  const byValue = Map.groupBy(copies, ({ value }) => value);
+  const isUnstored = (update: Statement): boolean => {
+    const copy = byValue.get(baseOf(update))?.[0];
+    return copy === undefined || hasOpenStart && copy.from > update.end;
+  };
+  const unstored = new Set(increments.filter(isUnstored).map(baseOf));
+  if (!hasOpenStart || increments.length < copies.length - 1) {
+    return unstored.size <= (byValue.get(NaN)?.length ?? 0);
   }
-  return false;
+  // Only increments changed the row, so one of the first found its start.
+  const first = increments.filter(({ start }) => start <= copies[0].until);
+  return unstored.size <= 1 && unstored.isSubsetOf(new Set(first.map(baseOf)));
 }
 
 /**
@@ -100,16 +165,20 @@ function findSurplus(
   for (const row of rows) {
     const increments = row.writes.filter((write) =>
       isUpdate(write) && isCommitted(write) && !Number.isNaN(baseOf(write))
-    );
+    ).sort((a, b) => a.end - b.end);
     if (increments.length === 0) continue;
     const copies = copiesIn(row, reading);
-    const unknown = copies.get(NaN) ?? [];
-    const bases = new Set(increments.map(baseOf));
-    if (bases.difference(copies).size > unknown.length) return undefined;
-    surplus ??= increments.find((update) =>
-      !takeCopy(copies.get(baseOf(update)), update) &&
-      !takeCopy(unknown, update)
-    );
+    const hasOpenStart = !wasCreated(row) && Number.isNaN(copies[0].value);
+    if (!explainsBases(copies, increments, hasOpenStart, reading)) {
+      return undefined;
+    }
+    if (surplus) continue;
+    surplus = firstUnmatched(increments, copies, reading);
+    if (surplus && hasOpenStart) {
+      // An earlier UPDATE may have found that base as the row's start.
+      const started = copies.with(0, { ...copies[0], value: baseOf(surplus) });
+      if (!firstUnmatched(increments, started, reading)) surplus = undefined;
+    }
   }
   return surplus;
 }
@@ -168,7 +237,9 @@ function lossQuestion(
     "An increment may have been lost",
     `If "${field}" is a difference, the UPDATE on line ${update.line} started ` +
       `from ${base}, although other statements had replaced that value. ` +
-      'For a verdict, record the value that each UPDATE replaced, as "previous".',
+      'Recording the value that each UPDATE replaced, as "previous", can prove ' +
+      "a loss, but only of a value that the row had once. If values recur, log " +
+      "a unique version of the row instead of its number.",
   );
   const mayIgnore = field !== fieldOf(update.request, "value");
   return mayIgnore ? { ...question, answers: [ignoring(field)] } : question;
