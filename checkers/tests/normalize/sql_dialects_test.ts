@@ -98,10 +98,28 @@ Deno.test("a history has the same verdict in every SQL dialect", async () => {
   assert.ok(verdicts.has(true) && verdicts.has(false));
 });
 
-Deno.test("a log without a COMMIT is refused if a BEGIN lacks its ID", async () => {
-  const log = logOf(["a,,BEGIN", "a,1,UPDATE,x,1", "a,1,ABORT"]);
-  const { report } = await verdictOn(log, "rw-register", OPTIONS);
-  assert.match(report, /^refused: line 2: .*records each COMMIT/);
+Deno.test("a log that may omit a COMMIT is refused if a BEGIN lacks its ID", async () => {
+  const open = ["a,,BEGIN", "a,1,UPDATE,x,1"];
+  for (const rest of [[], ["a,,BEGIN", "a,2,ABORT"], ["b,2,ABORT"]]) {
+    const log = logOf([...open, ...rest]);
+    const { report } = await verdictOn(log, "rw-register", OPTIONS);
+    assert.match(report, /^refused: line 2: .*records each COMMIT/);
+  }
+});
+
+Deno.test("a log needs no COMMIT if every transaction rolled back", async () => {
+  const verdictAfterReading = async (value: number) => {
+    const log = logOf([
+      "b,,INSERT,x,1",
+      "a,,BEGIN",
+      "a,1,UPDATE,x,2",
+      `b,,SELECT,x,${value}`,
+      "a,1,ABORT",
+    ]);
+    return (await verdictOn(log, "rw-register", OPTIONS)).valid;
+  };
+  assert.equal(await verdictAfterReading(2), false);
+  assert.equal(await verdictAfterReading(1), true);
 });
 
 const cases = [

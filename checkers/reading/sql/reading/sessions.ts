@@ -117,6 +117,13 @@ export function commitsWithoutBegin(session: readonly Statement[]): boolean {
     !session.some((row) => row.kind === "begin" || autocommitIn(row));
 }
 
+/** Checks that a session's BEGINs and ROLLBACKs pair up, so that it omits no COMMIT. */
+export function alwaysRollsBack(session: readonly Statement[]): boolean {
+  const bounds = session.filter((row) => row.kind === "begin" || isEnding(row));
+  return bounds.length % 2 === 0 &&
+    bounds.every(({ kind }, i) => kind === (i % 2 ? "rollback" : "begin"));
+}
+
 /** Returns whether a statement turns autocommit on or off, if it does either. */
 function autocommitIn(row: Statement): "on" | "off" | undefined {
   if (row.kind !== "setting") return undefined;

@@ -23,6 +23,7 @@ import {
   type RecordedOperation,
 } from "../../normalize/records/recording.ts";
 import {
+  alwaysRollsBack,
   commitsWithoutBegin,
   groupSession,
   idOf,
@@ -231,7 +232,9 @@ function readTransactions(
 ): Map<Statement, SqlTransaction> {
   const lacksId = (row: Statement): boolean => idOf(row, field) === "";
   const hasBegins = all.some(({ kind }) => kind === "begin");
-  const logsCommits = all.some(({ kind }) => kind === "commit");
+  const logsCommits = all.some(({ kind }) => kind === "commit") ||
+    all.some((row) => row.kind === "begin" && lacksId(row)) &&
+      Map.groupBy(all, (row) => row.process).values().every(alwaysRollsBack);
   const lacksIds = all.every(lacksId);
   if (!hasProcesses || !logsCommits) {
     const unplaced = lacksIds && !isOnlyAutocommit(all)
