@@ -19,6 +19,7 @@ import { eventStep } from "./steps.ts";
 import { eventFact, type Fact } from "./facts.ts";
 import { type Draft, type Step } from "./finding.ts";
 import { findingsOf } from "./from_prose.ts";
+import { microOperationsOf } from "./micro_operations.ts";
 import { describeOperation } from "./operation_words.ts";
 import { say, token } from "./sentence.ts";
 import { reported } from "./stories.ts";
@@ -54,9 +55,25 @@ export function withTypes(history: History, result: CheckResult): CheckResult {
   const findings = findingsOf(result);
   const first = findings.find(({ cause }) => cause?.type === "changed-types") ??
     findChangedType(history);
-  if (first === undefined) return result;
+  if (first === undefined) return withTwinKeys(history, result);
   const others = findings.filter((finding) => finding !== first);
   return { ...result, ...reported([first, ...others]) };
+}
+
+/** Notes a key that transactions name both as a number and as a string. */
+function withTwinKeys(history: History, result: CheckResult): CheckResult {
+  const keys = new Set<unknown>();
+  for (const event of history) {
+    if (event.f !== "txn") continue;
+    for (const { key } of microOperationsOf(event)) keys.add(key);
+  }
+  const twin = keys.values().find((key) =>
+    typeof key === "number" && keys.has(`${key}`)
+  );
+  if (twin === undefined) return result;
+  const note = `The keys ${twin} and "${twin}" differ in type, so they are ` +
+    "different keys. If they name the same row, record the key in one type.";
+  return { ...result, notes: [note, ...result.notes ?? []] };
 }
 
 /** A value that an operation read or wrote. */

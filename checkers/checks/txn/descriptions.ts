@@ -326,7 +326,7 @@ function describeUnwritten(read: BadRead): Description {
     nameOf(key)
   }`;
   if (write === undefined || write.operation.invoke.index > reader.index) {
-    return {
+    return describeOtherKey(read) ?? {
       headline: say`${returned}, but no transaction wrote that value to it`,
       remarks: initialStateRemarks(read),
     };
@@ -340,6 +340,38 @@ function describeUnwritten(read: BadRead): Description {
     },
     steps: writeAndRead(write.operation, read),
   };
+}
+
+/** Describes a read of a value that was written to its key in another type. */
+function describeOtherKey(
+  { history, reader, key, value }: BadRead,
+): Description | undefined {
+  const name = canonicalJson(key);
+  for (const event of history) {
+    const write = microOperationsOf(event).find((part) =>
+      part.f !== "r" && sameJson(part.value, value) &&
+      !sameJson(part.key, key) &&
+      withoutType(canonicalJson(part.key)) === withoutType(name)
+    );
+    if (write === undefined) continue;
+    const other = canonicalJson(write.key);
+    const returned = say`${capital(who(reader))} read ${
+      token(value)
+    } from key ${name}`;
+    return {
+      headline: say`${returned}, but that value was written to key ${other}`,
+      steps: operationsIn(history, [reader.index]).map((operation) => ({
+        ...transactionStep(operation, [key], [], [value]),
+        text: say`${returned}.`,
+      })),
+      cause: {
+        type: "changed-types",
+        text: say`The key changed its type between the write and the read.`,
+        facts: [eventFact(event), readFact(reader, key, value)],
+      },
+    };
+  }
+  return undefined;
 }
 
 /**

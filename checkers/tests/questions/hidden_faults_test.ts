@@ -129,6 +129,24 @@ Deno.test("overlapping increments may start from a row that is older than the lo
   }
 });
 
+Deno.test("any violation among keys of two types names both", () => {
+  const notesOn = (key: string) => {
+    const history = [["w", 3, 1], ["r", key, 1], ["r", key, 2]].flatMap((
+      step,
+    ) =>
+      (["invoke", "ok"] as const).map((type) => ({
+        type,
+        process: 0,
+        f: "txn",
+        value: [step],
+      }))
+    );
+    return `${check(history as Op[], "rw-register", { initial: "any" }).notes}`;
+  };
+  assert.match(notesOn("3"), /keys 3 and "3" differ in type/);
+  assert.doesNotMatch(notesOn("4"), /differ in type/);
+});
+
 Deno.test("a numeric column that fits no sum is not a difference", async () => {
   const script = "a,INSERT,x,10,1 b,SELECT,x,10 " +
     "a,UPDATE,x,11,1,1 a,UPDATE,x,11,1,1 a,UPDATE,x,90,1,1";

@@ -56,6 +56,20 @@ Deno.test("txn findings: a value whose type changed is the first finding", async
   await wording.assert(t, describeFindings(result, history));
 });
 
+Deno.test("txn findings: keys that differ only in type are printed with their types", () => {
+  const textOf = (key: string, value: number): string => {
+    const history = transactionHistory("w x 1\n\nr x 1").map((event) => ({
+      ...event,
+      value: [event.index < 2 ? ["w", 3, 1] : ["r", key, value]],
+    }));
+    return describeFindings(checkRwRegister(history, strict), history);
+  };
+  assert.match(textOf("3", 1), /from key "3", but .* written to key 3/);
+  assert.doesNotMatch(textOf("3", 1), /read 1 from key 3/);
+  assert.match(textOf("4", 1), /no transaction wrote that value to it/);
+  assert.match(textOf("3", 2), /no transaction wrote that value to it/);
+});
+
 Deno.test("txn findings: the finding for a duplicated append shows the append and the read", async (t) => {
   const history = transactionHistory("append x 1\n\nr x [1 1]");
   const result = checkListAppend(history, strict);

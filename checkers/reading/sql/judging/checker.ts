@@ -221,8 +221,9 @@ const withNote = (result: CheckResult, note: string): CheckResult => ({
 
 /** Names what the finding of a contradiction assumes. */
 function withPremise(result: CheckResult): CheckResult {
-  const isContradiction = ({ type }: Finding): boolean =>
-    /^(garbage|future|premature)-read$/.test(type);
+  const isContradiction = ({ type, cause }: Finding): boolean =>
+    /^(garbage|future|premature)-read$/.test(type) &&
+    cause?.type !== "changed-types";
   if (!result.findings?.some(isContradiction)) return result;
   const remarks = [
     say`This assumes that the log has every write of that row, each with the value that it stored. Nothing in the log suggests otherwise.`,
