@@ -1,9 +1,12 @@
 import { createRequire } from "node:module";
 import process from "node:process";
+import { shell } from "@glomers/flags/shell";
 
 // Node.js has this function since version 20.16.
 process.getBuiltinModule ??= createRequire(import.meta.url);
 
+// The quick check reads the arguments too.
+process.argv = process.argv.map(shell.restore);
 const args = process.argv.slice(2);
 try {
   if (args[0] === "check") {
