@@ -139,11 +139,14 @@ function Path(
   const list = useRef<HTMLOListElement>(null);
   const { width, height } = useSize(list);
   const [edges, setEdges] = useState<readonly number[]>([]);
+  const [firstLine, setFirstLine] = useState(0);
   // The height of a row depends on how its text wraps.
   useLayoutEffect(() => {
     if (list.current === null) return;
     const rows = [...list.current.querySelectorAll("li")];
     setEdges([...rows.map((row) => row.offsetTop), list.current.offsetHeight]);
+    const { paddingTop, lineHeight } = getComputedStyle(rows[0]);
+    setFirstLine(parseFloat(paddingTop) + parseFloat(lineHeight) / 2);
   }, [entries, width, height]);
   const selected = stepping?.position?.index;
   useLayoutEffect(() => {
@@ -151,7 +154,13 @@ function Path(
     list.current?.children.item(selected)?.scrollIntoView({ block: "nearest" });
   }, [selected]);
   return (
-    <div class="failure-path" style={{ "--lanes": `${layout.lanes.length}` }}>
+    <div
+      class="failure-path"
+      style={{
+        "--lanes": `${layout.lanes.length}`,
+        "--rows": `${entries.length}`,
+      }}
+    >
       <div class="path-lanes" aria-hidden>
         {layout.lanes.map((name) => <b key={name}>{name}</b>)}
       </div>
@@ -169,7 +178,7 @@ function Path(
           ))}
         </ol>
         {edges.length === entries.length + 1 && (
-          <PathDiagram layout={layout} edges={edges} />
+          <PathDiagram layout={layout} edges={edges} firstLine={firstLine} />
         )}
       </div>
     </div>

@@ -5,20 +5,20 @@
  */
 import { type PathLayout, type PathPoint } from "./path_layout.ts";
 
-/** The distance from the top of a row to the middle of its first line, in px. */
-const FIRST_LINE = 12;
 /** The share of its way that a lost message is drawn to travel. */
 const LOST_AT = 0.75;
 
-export function PathDiagram({ layout, edges }: {
+export function PathDiagram({ layout, edges, firstLine }: {
   readonly layout: PathLayout;
   /** The top of each row, followed by the bottom of the last row, in px. */
   readonly edges: readonly number[];
+  /** The distance from the top of a row to the middle of its first line, in px. */
+  readonly firstLine: number;
 }) {
   const { lanes, arrows, events, faults } = layout;
   const x = (lane: number): string => `${100 * (lane + 0.5) / lanes.length}%`;
   const y = (row: number): number =>
-    Number.isInteger(row) ? edges[row] + FIRST_LINE : edges[Math.ceil(row)];
+    Number.isInteger(row) ? edges[row] + firstLine : edges[Math.ceil(row)];
   const between = (from: PathPoint, to: PathPoint) => ({
     x1: x(from.lane),
     y1: y(from.row),
@@ -67,12 +67,6 @@ export function PathDiagram({ layout, edges }: {
       })}
       {events.map(({ lane, row }) => (
         <circle key={row} cx={x(lane)} cy={y(row)} r="4" />
-      ))}
-      {faults.map(({ lane, row, fault }, i) => (
-        <g key={i} class="path-fault">
-          <circle cx={x(lane)} cy={y(row)} r="10" />
-          <text x={x(lane)} y={y(row)}>{fault}</text>
-        </g>
       ))}
     </svg>
   );

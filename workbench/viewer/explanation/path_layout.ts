@@ -20,9 +20,11 @@ interface Arrow {
   readonly isLost: boolean;
 }
 
-/** A fault on one node's lane. */
+/**
+ * A fault, as a band on one node's lane. It has no badge, because an arrow that
+ * passed the badge would seem to end there.
+ */
 interface FaultMark extends PathPoint {
-  readonly fault: number;
   /** The row at which the fault ended. */
   readonly endRow: number;
 }
@@ -51,13 +53,11 @@ export function layOutPath(entries: readonly TimelineEntry[]): PathLayout {
   const events: PathPoint[] = [];
   const faults: FaultMark[] = [];
   for (const [row, entry] of entries.entries()) {
-    const { fault, nodes = [], until, from, to = [], node } = entry;
+    const { fault, nodes = [], until = 0, from, to = [], node } = entry;
     if (fault !== undefined) {
-      const endRow = until === undefined
-        ? row
-        : Math.max(row, gapBefore(entries, until));
+      const endRow = Math.max(row + 0.5, gapBefore(entries, until));
       for (const affected of nodes) {
-        faults.push({ ...point(affected, row), fault, endRow });
+        faults.push({ ...point(affected, row - 0.5), endRow });
       }
     }
     if (from !== undefined) {

@@ -39,6 +39,6 @@ Deno.test("path diagram: a fault covers its node's lane until it ends", () => {
     { at: 2, text: "", node: "n0" },
     message("n0", 2, ["n1"], 5),
   ]);
-  assert.deepEqual(faults, [{ lane: 1, row: 0, endRow: 1.5, fault: 1 }]);
+  assert.deepEqual(faults, [{ lane: 1, row: -0.5, endRow: 1.5 }]);
   assert.deepEqual(events, [{ lane: 0, row: 1 }]);
 });
