@@ -172,7 +172,7 @@ function latencyOf(run: RunDocument): FormattedFigure | undefined {
     ? ""
     : ` of successful operations (${succeeded} of ${operations.length})`;
   return {
-    text: `Latency${scope}: ${span(median, max)}`,
+    text: `Response time${scope}: ${span(median, max)}`,
     beside: limitsOf([median, max]),
   };
 }
@@ -251,7 +251,7 @@ export function describeConditions(
       : [`${counted(Number(rate), "request")} per second`],
     ...latency === undefined
       ? []
-      : [`${latency} ms ${isConstant ? "" : "mean "}latency`],
+      : [`${latency} ms ${isConstant ? "" : "mean "}network latency`],
     ...FAULT_NAMES.entries()
       .filter(([kind]) => injected.some((fault) => fault.kind === kind))
       .map(([, name]) => name),
