@@ -204,6 +204,7 @@ export function RunScreen(props: RunScreenProps) {
             finding={story}
             choose={choose}
             onStep={() => setFailureView("playback")}
+            showsPath={showsPath}
             isInLab={props.isInLab}
             isFinding={finding !== undefined}
             about={subjectOf(story)}
@@ -360,20 +361,31 @@ function Facts({ run }: { readonly run: RunDocument }) {
 }
 
 function FindingStory(
-  { run, player, actions, finding, isFinding, isInLab, about, choose, onStep }:
-    {
-      readonly run: RunDocument;
-      readonly player: Player;
-      readonly actions: Actions;
-      readonly finding: Finding;
-      readonly isFinding: boolean;
-      readonly isInLab: boolean;
-      /** The value that the finding is about, if any. */
-      readonly about: unknown;
-      readonly choose: (value: string | number) => void;
-      /** Called when a click on a step has moved the playhead. */
-      readonly onStep: () => void;
-    },
+  {
+    run,
+    player,
+    actions,
+    finding,
+    isFinding,
+    isInLab,
+    about,
+    choose,
+    onStep,
+    showsPath,
+  }: {
+    readonly run: RunDocument;
+    readonly player: Player;
+    readonly actions: Actions;
+    readonly finding: Finding;
+    readonly isFinding: boolean;
+    readonly showsPath: boolean;
+    readonly isInLab: boolean;
+    /** The value that the finding is about, if any. */
+    readonly about: unknown;
+    readonly choose: (value: string | number) => void;
+    /** Called when a click on a step has moved the playhead. */
+    readonly onStep: () => void;
+  },
 ) {
   const { steps, cause, remarks = [], meaning } = finding;
   const others = useMemo(
@@ -393,6 +405,7 @@ function FindingStory(
       )}
       <Steps
         steps={shown}
+        isPlaybackHidden={showsPath}
         player={player}
         choose={(step) => {
           onStep();

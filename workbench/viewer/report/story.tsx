@@ -25,9 +25,11 @@ export interface ShownStep extends Step {
   readonly playhead: number;
 }
 
-export function Steps({ steps, player, choose }: {
+export function Steps({ steps, player, choose, isPlaybackHidden }: {
   readonly steps: readonly ShownStep[];
   readonly player: Player;
+  /** Whether the playhead is out of sight, so that no step is highlighted. */
+  readonly isPlaybackHidden?: boolean;
   /** Called with the step that was clicked. */
   readonly choose?: (step: Step) => void;
 }) {
@@ -37,6 +39,7 @@ export function Steps({ steps, player, choose }: {
    */
   const clickedStep = useRef<ShownStep>();
   const at = useCallback(({ time }: Player) => {
+    if (isPlaybackHidden) return -1;
     const clicked = clickedStep.current;
     if (clicked?.playhead === time && steps.includes(clicked)) {
       return steps.indexOf(clicked);
@@ -44,7 +47,7 @@ export function Steps({ steps, player, choose }: {
     const exact = steps.findLastIndex(({ playhead }) => playhead === time);
     if (exact >= 0) return exact;
     return steps.findLastIndex(({ playhead }) => playhead <= time + ROUNDING);
-  }, [steps]);
+  }, [steps, isPlaybackHidden]);
   const now = usePlayhead(player, at);
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {

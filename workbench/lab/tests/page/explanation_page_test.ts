@@ -58,7 +58,19 @@ testPage("the report and the lab show the terminal's path", async (t) => {
     await assertSamePath(page, text, verbose);
     await page.locator(".path-diagram").waitFor();
     assert.ok(await page.locator(".path-arrow").count() > 0);
+    const sizeOf = (selector: string, property: string) =>
+      page.locator(selector).first().evaluate(
+        (element, name) =>
+          parseFloat(getComputedStyle(element).getPropertyValue(name)),
+        property,
+      );
+    assert.ok(await sizeOf(".path-lanes", "grid-template-columns") > 70);
+    assert.ok(await sizeOf(".run-summary > p", "font-size") < 20);
+    // The highlight follows the playhead, which only the playback shows.
+    const highlighted = page.locator(".story [aria-current]");
+    assert.equal(await highlighted.count(), 0);
     await page.getByRole("button", { name: "Playback" }).click();
+    await highlighted.waitFor();
     await page.getByRole("slider", { name: "Time", exact: true }).waitFor();
     assert.deepEqual(problems, []);
   });
