@@ -251,6 +251,7 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
     ...(has ? invalid("lost") : valid),
     isAborted: false,
     mainOperations: 8,
+    operations: (run.keepOps?.length ?? 8) + 1, // with one final read
     hash: want === "hash" ? "0123456789abcdef0123" : undefined,
   };
 };
@@ -266,7 +267,7 @@ Deno.test("failure search: shrinking reports each step and the hash of the small
   const smallest = await failureSearch.shrink(source, run);
   assert.ok(smallest);
   assert.deepEqual(smallest.run.keepOps, [1]);
-  assert.equal(describeSize(smallest), "1 node, 1 request");
+  assert.equal(describeSize(smallest), "1 node, 2 requests");
   assert.ok(smallest.run.timeLimitSeconds < run.timeLimitSeconds);
   const { shrinking } = failureSearch;
   assert.ok(shrinking?.isOver && fake.isClosed);
