@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Token, tokTypes } from "acorn";
+import { type Program, type Token, tokTypes } from "acorn";
+import { simple as walk } from "acorn-walk";
 import { isClient } from "@glomers/checkers/history";
 import { lineOf, parseModule, stripTypes } from "@glomers/cluster/loader";
 import { type JournalEvent } from "@glomers/cluster";
@@ -26,23 +27,65 @@ export class SendLines {
   readonly byMessage = new Map<number, number>();
   readonly #main: string;
   readonly #replyLines: ReadonlyMap<string, number>;
+  readonly #errors: readonly ErrorSite[];
 
   constructor({ main, files }: ProgramSource) {
     this.#main = main;
-    this.#replyLines = linesOfTypeLiterals(files[main] ?? "", main);
+    const code = stripTypes(files[main] ?? "", main);
+    const tokens: Token[] = [];
+    this.#errors = errorSitesIn(parseModule(code, main, tokens));
+    this.#replyLines = linesOfTypeLiterals(code, tokens);
   }
 
   /** Records a message. The journal calls this while the sender is running. */
   onMessage({ type, packet }: JournalEvent): void {
     if (type !== "send" || isClient(packet.src)) return;
     // The library sends a reply after the handler has returned, so the stack no
-    // longer contains the program. The reply's type identifies its line
-    // instead.
+    // longer contains the program. The reply's type, or an error's text,
+    // identifies its line instead.
     const line = isClient(packet.dest)
-      ? this.#replyLines.get(packet.body.type)
+      ? this.#errorLine(packet.body) ?? this.#replyLines.get(packet.body.type)
       : callingLine(this.#main);
     if (line !== undefined) this.byMessage.set(packet.id, line);
   }
+
+  #errorLine(
+    { type, text }: JournalEvent["packet"]["body"],
+  ): number | undefined {
+    if (type !== "error") return undefined;
+    const sites = this.#errors.filter(({ pattern }) => pattern.test(`${text}`));
+    return sites.length === 1 ? sites[0].line : undefined;
+  }
+}
+
+/** A `new RpcError(code, text)` in the program. */
+interface ErrorSite {
+  readonly line: number;
+  /** The texts that the error can have. */
+  readonly pattern: RegExp;
+}
+
+/** Finds the errors whose text is a string or a template with a fixed part. */
+function errorSitesIn(program: Program): ErrorSite[] {
+  const sites: ErrorSite[] = [];
+  walk(program, {
+    NewExpression(node) {
+      const { callee, arguments: [, text] } = node;
+      if (callee.type !== "Identifier" || callee.name !== "RpcError") return;
+      const parts = text?.type === "TemplateLiteral"
+        ? text.quasis.map(({ value }) => value.cooked ?? "")
+        : [text?.type === "Literal" ? `${text.value}` : ""];
+      if (parts.join("") === "") return;
+      const source = parts.map((part) => part.replace(/\W/g, "\\$&")).join(
+        ".*",
+      );
+      sites.push({
+        line: lineOf(node),
+        pattern: new RegExp(`^${source}$`, "s"),
+      });
+    },
+  });
+  return sites;
 }
 
 /**
@@ -51,12 +94,9 @@ export class SendLines {
  * its string occurs anywhere else in the code.
  */
 function linesOfTypeLiterals(
-  source: string,
-  file: string,
+  code: string,
+  tokens: readonly Token[],
 ): Map<string, number> {
-  const code = stripTypes(source, file);
-  const tokens: Token[] = [];
-  parseModule(code, file, tokens);
   const texts = tokens.map(({ start, end }) =>
     code.slice(start, end).replace(/^["']|["']$/g, "")
   );

@@ -43,7 +43,8 @@ export function markerOf(
   return errorMarker(finding.location, main) ??
     mark(dropped, `${dropped.length} dropped`) ??
     mark(repliesIn(document, finding), replyLabel(finding)) ??
-    errorMarker(thrown, main);
+    errorMarker(thrown, main) ??
+    mark(errorRepliesIn(finding), "error");
 }
 
 /** Returns the marker for an error, if its location is in the main module. */
@@ -62,6 +63,12 @@ function droppedIn({ cause }: Finding): number[] {
     fact.kind === "dropped" ? [fact.message] : []
   );
   return [...new Set(ids)];
+}
+
+/** Returns the IDs of the error replies that a finding is about. */
+function errorRepliesIn({ type, facts = [] }: Finding): number[] {
+  if (type !== "no-handler" && type !== "error-reply") return [];
+  return facts.flatMap((fact) => fact.kind === "sent" ? [fact.message] : []);
 }
 
 /** Returns the IDs of the replies to a finding's operations. */

@@ -24,6 +24,10 @@ testPage(
         timeout: 120_000,
       });
     };
+    // The starter throws an RpcError.
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    await page.locator(".cm-line.marked", { hasText: "throw new" }).waitFor();
+    await result.and(page.locator("[data-status=failed]")).waitFor();
     await check("node.missing.push(1)", "failed");
     await result.locator(".finding").getByText(/TypeError.*:2\)/).first()
       .waitFor();
