@@ -142,6 +142,7 @@ const EXPLANATION = "explanation";
 const STAGE = "stage";
 /** Marks the default nemesis schedule, which earlier releases did not have. */
 const GUARANTEED = "guaranteed";
+const DAMAGED = "it is damaged or truncated. Check that you copied all of it.";
 
 /** Translates the name that a view has in the URLs of earlier releases. */
 export const currentViewName = (name: string): string =>
@@ -191,6 +192,10 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   const explanation = given.get(EXPLANATION);
   if (words === "") return undefined;
   const flags = words.split("+").map(decodeURIComponent);
+  // Every URL that the lab writes names a program.
+  if (!flags.some((flag) => flag.startsWith("--program"))) {
+    throw new Error(DAMAGED);
+  }
   const { nemesis } = parseRun(flags);
   const schedule = given.has(GUARANTEED)
     ? GUARANTEED
@@ -243,8 +248,6 @@ async function inflated(text: string): Promise<string> {
     );
     return new TextDecoder().decode(bytes);
   } catch {
-    throw new Error(
-      "it is damaged or truncated. Check that you copied all of it.",
-    );
+    throw new Error(DAMAGED);
   }
 }

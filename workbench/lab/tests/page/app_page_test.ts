@@ -223,7 +223,7 @@ testRun(
     await page.context().setOffline(true);
     for (
       const address of [
-        "#play/-w+nonsense",
+        "#play/-w+nonsense+--program+echo.ts",
         "#play/%",
         "#lesson/none/x",
         "#play/-w+echo+--program+echo.ts&steps=AAAA",

@@ -87,7 +87,11 @@ Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", a
     edits: { "broadcast.ts": "export default 1;".repeat(20) },
   });
   await wording.rejects(t, planIn(address.replace("eJ", "xX")));
-  await assert.rejects(planIn("#play/--nodes+clown"), UsageError);
+  await assert.rejects(planIn("#play/-w+echo"), /truncated/);
+  await assert.rejects(
+    planIn("#play/--program+x.ts+--nodes+clown"),
+    UsageError,
+  );
 });
 
 Deno.test("plan: a lesson's link changes only the flags that it names", () => {
