@@ -151,4 +151,26 @@ testPage("an exercise has room to write on a small screen", async (t) => {
     await click("Show task");
     await page.locator(".exercise-task").waitFor();
   });
+
+  // The bars appear too briefly to measure, so the test inserts them.
+  await t.step("progress bars take no room from the text", async () => {
+    const insert = (selector: string, html: string) =>
+      page.locator(selector).evaluate((element, html) => {
+        element.innerHTML = html;
+        const { scrollHeight: height, scrollWidth } = element;
+        return {
+          height,
+          right: element.getBoundingClientRect().x + scrollWidth,
+        };
+      }, html);
+    const heightWith = async (bar: string) => {
+      const label =
+        `<label class="small activity">fly.io's test: 0 of 3 runs passed (10%)`;
+      return (await insert(".check-result header", label + bar)).height;
+    };
+    assert.equal(await heightWith("<progress>"), await heightWith(""));
+    await page.setViewportSize({ width: 390, height: 700 });
+    const { right } = await insert(".frame .progress", "Running … <progress>");
+    assert.ok(right <= 390, `${right}`);
+  });
 }, needs("slow"));
