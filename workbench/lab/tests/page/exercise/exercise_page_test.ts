@@ -55,7 +55,8 @@ testPage(
     });
 
     await t.step("a refused start shows its line", async () => {
-      await result.getByText("node.id is not known").waitFor();
+      await result.getByRole("alert").getByText("node.id is not known")
+        .waitFor();
       await button(page, "line 2").waitFor();
     });
 
