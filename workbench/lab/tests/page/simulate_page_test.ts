@@ -122,7 +122,7 @@ testRun(
         await wording.assert(t, sizes, [/\d+ (node|request)s?/g]);
         const [nodes, requests, nodesLeft, requestsLeft] =
           sizes.match(/\d+/g)?.map(Number) ?? [];
-        assert.deepEqual([nodes, requests], [5, 19]);
+        assert.deepEqual([nodes, requests], [5, 24]);
         assert.ok(nodesLeft < nodes && requestsLeft < requests, sizes);
         const path = page.getByRole("list", { name: "Path" });
         const steps = await path.textContent();
