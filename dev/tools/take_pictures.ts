@@ -97,7 +97,7 @@ async function captureExercise(): Promise<void> {
   await using shown = await open(browser, site.address("#exercise/3c"));
   const { page } = shown;
   // This page is full of text, so a taller picture would exceed MAX_BYTES.
-  await page.setViewportSize({ ...SIZE, height: 750 });
+  await page.setViewportSize({ ...SIZE, height: 740 });
   await write(page, wrongAnswer);
   await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.getByText("Smallest failing run").first().waitFor();

@@ -76,7 +76,7 @@ export function withLatenessRemarks(
   );
   const remark = say`The final reads began ${`${
     convergenceSeconds(options)
-  }`} s after the requests and faults had ended. If your nodes may need longer to agree, test again with a higher ${FLAG}.`;
+  }`} s after the requests and faults had ended. If your nodes may need longer to agree, test again with a higher \`${FLAG}\`.`;
   return drafts.map((draft) =>
     mayBeLate(draft, finalReads, history)
       ? { ...draft, remarks: [...draft.remarks ?? [], remark] }
