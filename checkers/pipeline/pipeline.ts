@@ -87,6 +87,8 @@ export interface Prepared<Events = History | CompactHistory> {
   readonly recordedCount: number;
   /** Whether the workbench recorded the history. */
   readonly isVerbatim: boolean;
+  /** Whether the file is a log of SQL statements. */
+  readonly hasStatements?: boolean;
   /** The files that may lack operations that took effect. */
   readonly truncated?: readonly string[];
   /** The data for reading the file again, if it is ambiguous. */
@@ -173,6 +175,7 @@ export function prepare(
       0,
     ),
     isVerbatim,
+    hasStatements: recording.statements !== undefined,
     truncated: recording.mapping.ignoresTruncation ? [] : file.truncated,
     ambiguous: ambiguities.length > 0
       ? { recording, checker, ambiguities }
@@ -221,8 +224,15 @@ function checkAndExplain(prepared: Prepared<History>): CheckResult {
 }
 
 function checkEvents(
-  { checker, history, checkerOptions, isVerbatim, ambiguous, truncated = [] }:
-    Prepared<History>,
+  {
+    checker,
+    history,
+    checkerOptions,
+    isVerbatim,
+    hasStatements,
+    ambiguous,
+    truncated = [],
+  }: Prepared<History>,
 ): CheckResult {
   let result = checkWithOpenTransactions(
     history,
@@ -267,7 +277,7 @@ function checkEvents(
   if (truncated.length > 0) result = truncatedResult(result, truncated);
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.
-  return isVerbatim ? result : requireSubstance(history, result);
+  return isVerbatim ? result : requireSubstance(history, result, hasStatements);
 }
 
 /** Checks whether a violation in a log of statements may depend on an ambiguity. */

@@ -14,11 +14,18 @@ import { isPair } from "../history/util/keyed.ts";
 import { show } from "../reading/formats/format.ts";
 import { stepsIn } from "../reading/normalize/rules/steps.ts";
 
-/** Makes a verdict unknown if the history is valid only because it did nothing. */
+/**
+ * Makes a verdict unknown if the history is valid only because it did nothing.
+ *
+ * @param hasStatements whether the history is a SQL log. It shows that its writes
+ * reached the database, so a log whose writes were all undone tests their rollback.
+ */
 export const requireSubstance = (
   history: History,
   result: CheckResult,
-): CheckResult => requireValues(history, requireSuccess(history, result));
+  hasStatements: boolean = false,
+): CheckResult =>
+  requireValues(history, requireSuccess(history, result, hasStatements));
 
 /** Makes a valid verdict unknown if all reads and writes lack a value. */
 function requireValues(history: History, result: CheckResult): CheckResult {
@@ -66,7 +73,7 @@ function hasReadAny(committed: History, writers: History): boolean {
   );
 }
 
-function lackOf(history: History): Lack | undefined {
+function lackOf(history: History, hasStatements: boolean): Lack | undefined {
   const isSuccess = ({ process, type }: Op): boolean =>
     process !== NEMESIS && type === "ok";
   if (
@@ -85,6 +92,7 @@ function lackOf(history: History): Lack | undefined {
       suspects,
     };
   }
+  if (hasStatements) return undefined;
   const writers = suspects.filter(isWritingTransaction);
   if (writers.length > 0 && !hasReadAny(committed, writers)) {
     return {
@@ -105,8 +113,14 @@ function lackOf(history: History): Lack | undefined {
 }
 
 /** Makes the verdict unknown if no operation, no write or no step succeeded. */
-function requireSuccess(history: History, result: CheckResult): CheckResult {
-  const lack = result.valid === false ? undefined : lackOf(history);
+function requireSuccess(
+  history: History,
+  result: CheckResult,
+  hasStatements: boolean,
+): CheckResult {
+  const lack = result.valid === false
+    ? undefined
+    : lackOf(history, hasStatements);
   if (lack === undefined) return result;
   const count =
     history.filter(({ process, type }) =>
