@@ -24,7 +24,7 @@ import {
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
 import { startsGlomers } from "../../dispatch/invocation.ts";
 import { warn } from "@glomers/terminal";
-import { withSlashes } from "@glomers/common/platform";
+import { refusalOnWindows, withSlashes } from "@glomers/common/platform";
 import { repeatedProgramNotes } from "../../idle_flags.ts";
 import { givenFile, givenProgram } from "../../given_file.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
@@ -195,7 +195,8 @@ function findMaelstrom(name: string): string {
   if (found !== undefined) return found;
   throw new UsageError(
     candidates.length === 0
-      ? `${name} is not on PATH; pass its path to --maelstrom`
+      ? refusalOnWindows("Maelstrom") ??
+        `${name} is not on PATH; pass its path to --maelstrom`
       : `${
         candidates[0]
       } starts glomers; pass the path of the real Maelstrom to --maelstrom`,
