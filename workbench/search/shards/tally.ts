@@ -100,7 +100,7 @@ export interface TallyFile extends UncaughtCount {
   readonly missingFaults?: Readonly<Record<string, number>>;
   /** How often each requested check applied in all seeds. */
   readonly appliedChecks?: AppliedChecks;
-  /** What the seeds reached. Files from before 1.8.0 do not have this field. */
+  /** What the seeds reached. Files from earlier releases do not have this field. */
   readonly reach?: ShardReach;
   /**
    * Where the shard ran. Files from earlier releases do not have this field.
