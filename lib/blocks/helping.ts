@@ -6,6 +6,7 @@
 import { type Node } from "../node/node.ts";
 import { type Timer } from "../node/runtime.ts";
 import { type Shape } from "../protocol/shapes.ts";
+import { elapsed } from "./elapsed.ts";
 
 /** How long writers help after a call for help, in ms. */
 const HELP_PERIOD = 10_000;
@@ -44,10 +45,6 @@ export class Helping<B> {
     private readonly options: HelpingOptions<B>,
   ) {}
 
-  #since(time: number): number {
-    return Math.abs(this.node.now() - time); // The clock may jump.
-  }
-
   onCall(): void {
     this.#calledAt = this.#helpsSince = this.node.now();
   }
@@ -66,7 +63,9 @@ export class Helping<B> {
     this.#announced = options.unapplied([...this.#announced, ...batches]);
     if (this.#announced.length === 0) return;
     linKv.write(this.prefix + id, this.#announced, retry);
-    if (this.#isCalling || this.#since(this.#calledAt) < HELP_PERIOD / 2) {
+    if (
+      this.#isCalling || elapsed(this.node, this.#calledAt) < HELP_PERIOD / 2
+    ) {
       return;
     }
     this.#isCalling = true;
@@ -76,7 +75,7 @@ export class Helping<B> {
   /** Writes the batches that peers have announced, if one has called for help. */
   help(): void {
     const { node } = this;
-    if (this.#pause || this.#since(this.#helpsSince) > HELP_PERIOD) return;
+    if (this.#pause || elapsed(node, this.#helpsSince) > HELP_PERIOD) return;
     const pause = READ_INTERVAL * node.ids.length;
     this.#pause = node.after(pause, () => this.#pause = undefined);
     for (const peer of node.peers) this.#writeFor(peer);

@@ -7,6 +7,7 @@
 import { message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
 import { integer, natural, optional } from "../protocol/shapes.ts";
+import { elapsed } from "./elapsed.ts";
 import { SILENCE } from "./log_reader.ts";
 import { type NetworkGuess } from "./network_guess.ts";
 
@@ -84,7 +85,7 @@ export class IdleReports {
       const echo = report?.sentAt && report.sentAt + now - report.arrivedAt;
       node.send(peer, idle({ length, sentAt: now, echo }));
       mayBeBehind ||= report === undefined || report.length > length ||
-        Math.abs(now - report.arrivedAt) > maxAge; // The clock may jump.
+        elapsed(node, report.arrivedAt) > maxAge;
     }
     return mayBeBehind;
   }

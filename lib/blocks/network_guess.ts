@@ -4,6 +4,7 @@
  * @module
  */
 import { type Node } from "../node/node.ts";
+import { elapsed } from "./elapsed.ts";
 
 /** How long a guess lasts without new evidence, in ms. */
 const EXPIRY = 30_000;
@@ -49,20 +50,18 @@ export class NetworkGuess {
 
   constructor(private readonly node: Node) {}
 
-  #since(time: number): number {
-    return Math.abs(this.node.now() - time); // The clock may jump.
-  }
-
   // ---------------------------------------------------------------------- slow
 
   /** Records that a request that was sent at `sentAt` has been answered. */
   onRoundTrip(sentAt: number): void {
-    if (this.#since(sentAt) > SLOW_ROUND_TRIP) this.#slowAt = this.node.now();
+    if (elapsed(this.node, sentAt) > SLOW_ROUND_TRIP) {
+      this.#slowAt = this.node.now();
+    }
   }
 
   /** Records that a poll, which may take several round trips, has ended. */
   onPoll(startedAt: number): void {
-    this.#pollTimes = [this.#pollTimes[1], this.#since(startedAt)];
+    this.#pollTimes = [this.#pollTimes[1], elapsed(this.node, startedAt)];
   }
 
   /** The duration of the faster of the last two polls, in ms. */
@@ -76,14 +75,14 @@ export class NetworkGuess {
    */
   get usualDelay(): number {
     const { usualDelay } = this.node.linKv;
-    const isSlow = this.#since(this.#slowAt) < EXPIRY;
+    const isSlow = elapsed(this.node, this.#slowAt) < EXPIRY;
     return isSlow ? usualDelay : Math.min(usualDelay, FAST_USUAL_DELAY);
   }
 
   /** Whether the evidence for a high usual delay is about to expire. */
   get needsEvidence(): boolean {
     return this.usualDelay > FAST_USUAL_DELAY &&
-      this.#since(this.#slowAt) > RECHECK;
+      elapsed(this.node, this.#slowAt) > RECHECK;
   }
 
   /** Whether the latency appears to be 200 ms or more. */
@@ -108,7 +107,7 @@ export class NetworkGuess {
 
   /** Records that the node has kept finding slots in lin-kv since `start`. */
   onSlotsFound(start: number): void {
-    const silence = this.#since(Math.max(start, this.#latestSlotAt));
+    const silence = elapsed(this.node, Math.max(start, this.#latestSlotAt));
     if (silence > UNREPORTED) this.#cutOffAt = this.node.now();
   }
 
@@ -117,8 +116,8 @@ export class NetworkGuess {
    * late report would often be mistaken for a cut link.
    */
   get isCutOff(): boolean {
-    return this.#since(this.#cutOffAt) < EXPIRY &&
-      this.#since(this.#slowAt) >= NO_READ_AHEAD;
+    return elapsed(this.node, this.#cutOffAt) < EXPIRY &&
+      elapsed(this.node, this.#slowAt) >= NO_READ_AHEAD;
   }
 
   /**

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Node } from "../node/node.ts";
+import { elapsed } from "./elapsed.ts";
 import { RoundTrip, type RoundTripOptions } from "./round_trip.ts";
 
 /** The options of {@linkcode SelectiveRepeat}. */
@@ -141,7 +142,7 @@ export class SelectiveRepeat<T> {
     const sending = this.#pending.get(item);
     if (sending === undefined) return;
     this.#pending.delete(item);
-    const ms = Math.abs(this.#node.now() - sending.at); // The clock may jump.
+    const ms = elapsed(this.#node, sending.at);
     this.roundTrip.answered(sending.count === 1 ? ms : undefined);
   }
 }
