@@ -48,25 +48,30 @@ function secondsOfTree(pid: string): number {
 
 /** A thread that runs tests. */
 class Thread {
-  /** The highest time that was seen for the thread itself and for each child. */
-  readonly #seconds = new Map<string, number>();
   /** The time that no test has been charged with yet. */
   uncharged = 0;
 
-  /** @param path the thread's folder in `/proc` */
-  constructor(private readonly path: string) {}
+  /**
+   * @param path the thread's folder in `/proc`
+   * @param seen the highest time that was seen for each thread and process. All
+   * threads share it, because one that ends leaves its children to another.
+   */
+  constructor(
+    private readonly path: string,
+    private readonly seen: Map<string, number>,
+  ) {}
 
   sample(): void {
-    this.#note("self", secondsIn(`/proc/${this.path}/stat`, 2));
+    this.#note(this.path, secondsIn(`/proc/${this.path}/stat`, 2));
     for (const pid of childrenOf(this.path)) {
       this.#note(pid, secondsOfTree(pid));
     }
   }
 
   #note(key: string, seconds: number): void {
-    const before = this.#seconds.get(key) ?? 0;
+    const before = this.seen.get(key) ?? 0;
     if (seconds <= before) return;
-    this.#seconds.set(key, seconds);
+    this.seen.set(key, seconds);
     this.uncharged += seconds - before;
   }
 }
@@ -75,7 +80,10 @@ export class CpuMeter implements Disposable {
   /** The flag that makes each thread of `deno test` announce itself. */
   readonly flag: string;
   readonly #announcements: string;
+  /** The threads by their folders. Deno may run several modules in one thread. */
   readonly #threads = new Map<string, Thread>();
+  readonly #threadOfModule = new Map<string, Thread>();
+  readonly #seen = new Map<string, number>();
   readonly #seconds = new Map<string, number>();
   readonly #timer = setInterval(() => this.#sample(), INTERVAL);
 
@@ -96,24 +104,28 @@ export class CpuMeter implements Disposable {
     this.flag = `--preload=${module}`;
   }
 
-  #sample(): void {
-    for (
-      const [, path, module] of read(this.#announcements).matchAll(
-        /(\S+) (.*)\n/g,
-      )
-    ) {
-      this.#threads.getOrInsertComputed(
-        basename(module),
-        () => new Thread(path),
+  #readAnnouncements(): void {
+    const lines = read(this.#announcements).matchAll(/(\S+) (.*)\n/g);
+    for (const [, path, module] of lines) {
+      const thread = this.#threads.getOrInsertComputed(
+        path,
+        () => new Thread(path, this.#seen),
       );
+      this.#threadOfModule.set(basename(module), thread);
     }
+  }
+
+  #sample(): void {
+    this.#readAnnouncements();
     for (const thread of this.#threads.values()) thread.sample();
   }
 
   /** Reads a line of Deno's report, and charges a finished test with its thread's time. */
   read(line: string): void {
-    const [, module = "", name] = RESULT.exec(line) ?? [];
-    const thread = this.#threads.get(basename(module));
+    const [, module, name] = RESULT.exec(line) ?? [];
+    if (module === undefined) return;
+    if (!this.#threadOfModule.has(basename(module))) this.#readAnnouncements();
+    const thread = this.#threadOfModule.get(basename(module));
     if (thread === undefined) return;
     thread.sample();
     this.#seconds.set(name, (this.#seconds.get(name) ?? 0) + thread.uncharged);
