@@ -15,7 +15,7 @@ const host = globalThis as {
 export const IS_WINDOWS: boolean = ["windows", "win32"]
   .includes(host.Deno?.build.os ?? host.process?.platform ?? "");
 
-/** The command for Python 3. On Windows, `python3` often only opens a shop. */
+/** The command for Python 3. On Windows, `python3` often opens the Microsoft Store. */
 export const PYTHON: string = IS_WINDOWS ? "python" : "python3";
 
 /** The script that starts glomers in a clone. */

@@ -155,10 +155,9 @@ export class Runner {
       );
     }
     current.time = answer.time;
+    const share = answer.kind === "progress" ? answer.share : 1;
     if (answer.kind === "next") current.last = answer;
-    else {current.options.progressed?.(
-        answer.kind === "progress" ? answer.share : 1,
-      );}
+    else current.options.progressed?.(share);
     if (answer.kind === "checking") clearTimeout(this.#timer);
     else this.#resetTimer();
   }
