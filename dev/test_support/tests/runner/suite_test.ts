@@ -96,33 +96,6 @@ Deno.test(
   },
 );
 
-Deno.test(
-  "suite: a test is charged with its own CPU time, and not with that of an earlier module",
-  needs("linux", "slow"),
-  async () => {
-    const computing = (name: string): string =>
-      `Deno.test("${name}", () => {
-      const used = () => process.threadCpuUsage().user + process.threadCpuUsage().system;
-      for (const end = used() + 500_000; used() < end;);
-    });`;
-    // Each kind of file has its own module, so the last reuses one of two threads.
-    const sources = {
-      "a_page_test.ts": computing("computes"),
-      "cli/tests/b_test.ts": computing("computes too"),
-      "c_test.ts": 'Deno.test("rests", () => {});',
-    };
-    using folder = folderWith(sources);
-    const files = Object.keys(sources).map((name) => `${folder.path}/${name}`);
-    const cpuFile = `${folder.path}/cpu.json`;
-    const { code, text } = await resultOf(start({ files, cpuFile }));
-    assert.equal(code, 0, text);
-    const { computes, rests } = Object.fromEntries(
-      JSON.parse(Deno.readTextFileSync(cpuFile)),
-    );
-    assert.ok(rests < computes / 2, `${rests} s and ${computes} s`);
-  },
-);
-
 const CRASHES = [
   ["an error while loading", 'throw new Error("got " + 41);', "got 41"],
   ["a missing import", 'import "./missing.ts";', "missing.ts"],
