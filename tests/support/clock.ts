@@ -3,15 +3,17 @@
  *
  * @module
  */
+import { nextTick } from "node:process";
 import { type Timer } from "@glomers/maelstrom";
+import { Heap } from "./heap.ts";
 
-/** The number of promise continuations after which the nodes count as idle. */
-const CONTINUATIONS = 50;
 /** The number of timers after which a test is presumed to be endless. */
 const MAX_TIMERS = 3_000_000;
 
 interface Entry {
   readonly time: number;
+  /** The timer's number, which orders those of one instant. */
+  readonly serial: number;
   readonly isDelivery: boolean;
   /** The function to call, unless the timer was canceled. */
   callback?: () => void;
@@ -20,12 +22,11 @@ interface Entry {
 export class Clock {
   /** The current time, in ms. */
   now = 0;
-  /** The pending timers, earliest last. */
-  readonly #timers: Entry[] = [];
+  readonly #timers = new Heap<Entry>((a, b) =>
+    a.time === b.time ? a.serial < b.serial : a.time < b.time
+  );
   readonly #failure = Promise.withResolvers<never>();
   #timerCount = 0;
-  /** The number of continuations since a timer was last set or fired. */
-  #quiet = 0;
   #waiters = 0;
   #isRunning = false;
 
@@ -42,25 +43,14 @@ export class Clock {
     if (++this.#timerCount === MAX_TIMERS) {
       this.fail(new Error("The nodes exchange messages without end."));
     }
-    this.#quiet = 0;
     const entry: Entry = {
       time: this.now + Math.max(0, ms),
+      serial: this.#timerCount,
       isDelivery,
       callback,
     };
-    this.#timers.splice(this.#countLaterThan(entry.time), 0, entry);
+    this.#timers.add(entry);
     return { cancel: () => void (entry.callback = undefined) };
-  }
-
-  #countLaterThan(time: number): number {
-    let low = 0;
-    let high = this.#timers.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#timers[middle].time > time) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 
   /** Lets `ms` milliseconds pass, or fewer if `event` resolves sooner. */
@@ -87,10 +77,8 @@ export class Clock {
   async #run(): Promise<void> {
     this.#isRunning = true;
     for (;;) {
-      // Let async handlers proceed. A real timer would take a millisecond.
-      for (this.#quiet = 0; this.#quiet < CONTINUATIONS; this.#quiet++) {
-        await undefined;
-      }
+      // A tick follows all promise jobs. A real timer would take a millisecond.
+      await new Promise<void>((resolve) => nextTick(resolve));
       if (this.#waiters === 0) break;
       this.#fireNext();
     }
@@ -98,11 +86,11 @@ export class Clock {
   }
 
   #fireNext(): void {
-    for (let entry; (entry = this.#timers.pop());) {
+    for (let entry; (entry = this.#timers.takeFirst());) {
       if (entry.callback === undefined) continue;
       this.now = entry.time;
       entry.callback();
-      const next = this.#timers.at(-1);
+      const next = this.#timers.first;
       if (!entry.isDelivery || !next?.isDelivery || next.time > this.now) {
         return;
       }
