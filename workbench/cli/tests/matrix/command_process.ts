@@ -22,11 +22,18 @@ export interface Output {
   readonly stderr: string;
 }
 
-const load = <Module>(name: string): Promise<Module> =>
-  import(pathToFileURL(`${Deno.args[0]}/workbench/${name}/api/mod.ts`).href);
+const load = <Module>(name: string, entry = "mod"): Promise<Module> =>
+  import(
+    pathToFileURL(`${Deno.args[0]}/workbench/${name}/api/${entry}.ts`).href
+  );
 
 const cli = await load<typeof import("../../api/mod.ts")>("cli");
 const terminal = await load<typeof import("@glomers/terminal")>("terminal");
+const flags = await load<typeof import("@glomers/flags/command")>(
+  "flags",
+  "command",
+);
+flags.callAs(() => "glomers");
 const respond = console.log;
 
 async function run({ words, cwd }: Request): Promise<Output> {

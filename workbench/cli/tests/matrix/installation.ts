@@ -51,15 +51,9 @@ export class Installation implements AsyncDisposable {
     [Symbol.asyncIterator]();
 
   async run(request: Request): Promise<Output> {
-    const { words, cwd } = request;
-    // Only the real entry point gives these commands their bundled workers,
-    // which save more time than a new process costs.
-    if (words[0] === "simulate" || words[0] === "fuzz") {
-      return await this.shell(quoted(["glomers", ...words]), cwd);
-    }
     this.#process.stdin.write(`${JSON.stringify(request)}\n`);
     const { done, value } = await this.#lines.next();
-    assert.ok(!done, `The process ended during ${quoted(words)}.`);
+    assert.ok(!done, `The process ended during ${quoted(request.words)}.`);
     return JSON.parse(value);
   }
 
