@@ -42,12 +42,17 @@ const INTERRUPTED = "The run was interrupted.";
  */
 const HEAP_FLAGS = [
   "--min-semi-space-size=32",
-  "--initial-old-space-size=256",
+  "--initial-old-space-size=512",
   "--single-threaded-gc",
 ];
 
-/** The quick tests end before V8's slowest compiler pays off. */
-const COMPILER_FLAGS = RUNS_EVERY_TEST ? [] : ["--no-turbofan"];
+/**
+ * The quick tests end before V8's slowest compiler pays off, and the next one pays
+ * off only for the functions that are called most.
+ */
+const COMPILER_FLAGS = RUNS_EVERY_TEST
+  ? []
+  : ["--no-turbofan", "--invocation-count-for-maglev=2000"];
 
 export interface Suite {
   /** The test files that share threads. */

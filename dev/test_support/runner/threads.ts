@@ -14,7 +14,7 @@ import { withSlashes } from "@glomers/common/platform";
  */
 const SHARE = RUNS_EVERY_TEST
   ? { pages: 12, commands: 8, others: 40, checkers: 20 }
-  : { pages: 40, commands: 120, others: 120, checkers: 80 };
+  : { pages: 40, commands: 120, others: 160, checkers: 130 };
 
 function kindOf(path: string): keyof typeof SHARE {
   if (path.endsWith("_page_test.ts")) return "pages";
