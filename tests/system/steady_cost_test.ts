@@ -1,5 +1,4 @@
 /** Tests that a lasting fault has a steady cost in every node program. */
-// cspell:ignore maglev
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
