@@ -107,6 +107,14 @@ Deno.test("neither a row's start nor a later write excuses a lost increment", as
   }
 });
 
+Deno.test("an upsert that was rolled back does not hide a lost increment", async () => {
+  const undone = "b,BEGIN b,INSERT,x,70,1 b,ROLLBACK";
+  const lost = `${undone} ${incrementsOf([11, 1], [12, 2])}`;
+  assert.match(await reportOn(lost), /^unknown:.*started from 10/s);
+  const kept = `${undone} ${incrementsOf([11, 1], [13, 2])}`;
+  assert.equal(await verdictOn(kept), true);
+});
+
 Deno.test("overlapping increments may start from a row that is older than the log", async () => {
   for (
     const [first, second, third] of [["9,-1", "10,1", "8,-2"], [
