@@ -73,7 +73,7 @@ export function hintFor(
     .filter(({ entries }) => entries.length > 0)
     .sort((a, b) => Number(b.isLikely) - Number(a.isLikely))
     .slice(0, Math.ceil(MAX_HINT_RECORDS / excerpt.records.length))
-    .find((reading) => resultWith(open, excerpt, reading)?.valid === true);
+    .find((reading) => isCleared(resultWith(open, excerpt, reading)));
   if (reading === undefined) return;
   // The reading proves nothing unless the excerpt has the violation without it.
   const plain = resultWith(open, excerpt, { ...reading, entries: [] });
@@ -82,6 +82,12 @@ export function hintFor(
     "describes where or how an operation ran, that flag would hide a real " +
     "violation, such as replicas that disagree.";
 }
+
+/** Checks that an excerpt has no violation. None of its operations need succeed. */
+const isCleared = (result: CheckResult | undefined): boolean =>
+  result?.valid === true ||
+  result?.valid === "unknown" &&
+    findingsOf(result)[0]?.type === "nothing-succeeded";
 
 /** Returns undefined if the file contradicts the reading. */
 function resultWith(

@@ -140,6 +140,16 @@ const hints: readonly [text: string, entry: string, model?: string][] = [
     "rows=lwt",
     "cas-register",
   ],
+  // With this entry, no operation on the finding's key succeeds.
+  [
+    operations(
+      { op: "insert", key: "x", value: [1, null], ending: "info" },
+      { op: "insert", key: "x", value: [null, 2], ending: "info" },
+      { op: "insert", key: "y", value: [3, null], ending: "ok" },
+    ),
+    "error=ending",
+    "adya-g2",
+  ],
 ];
 
 for (const [text, entry, model = "register"] of hints) {
