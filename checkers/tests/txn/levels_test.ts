@@ -81,7 +81,8 @@ for (const write of ["w", "append"] as const) {
             hasNoDependencies(separate);
           const valid = isImplied || isPassed ? true : separate.valid;
           const dependsOnStart = valid === true ||
-            anomalyTypes(separate).join() === "garbage-read";
+            anomalyTypes(separate).filter((type) => type !== "undecided")
+                .join() === "garbage-read";
           const agrees = {
             "not violated": valid === true,
             "violated": valid === false,

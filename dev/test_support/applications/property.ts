@@ -246,6 +246,7 @@ function isTrue(entry: string, { database, plan, layout }: Truth): boolean {
     case "value":
       return value === layout.value;
     case "ignore":
+    case "previous":
       return [layout.key, layout.value, layout.difference]
         .every((column) => column !== value);
     case "update.0":

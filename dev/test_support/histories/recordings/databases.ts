@@ -205,7 +205,8 @@ export const longFork: Workload = {
     return {
       next: () =>
         random.chance(1 / 2) ? write() : read(random.integer(keyCount + 1)),
-      closing: () => [read(0)],
+      // A history in which no write succeeded has no verdict.
+      closing: () => [write(), read(0)],
       violations: {
         "long fork": () => {
           keyCount += keyCount % 2;
