@@ -135,6 +135,7 @@ const disks = [
   { commit: "fb65787c", lastWrite: 0 },
   { commit: "b8b60d52", lastWrite: 1 },
   { commit: "378cadff", lastWrite: 3 },
+  { commit: "4542b9c6", lastWrite: 2 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

@@ -24,6 +24,7 @@ export const RELEASES: readonly string[] = [
   "fb65787c",
   "b8b60d52",
   "378cadff",
+  "4542b9c6",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

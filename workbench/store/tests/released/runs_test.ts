@@ -39,6 +39,8 @@ const runs = [
   { of: "b8b60d52", name: "broadcast", operations: 17, messages: 83 },
   { of: "378cadff", name: "lin-kv", operations: 44, messages: 280 },
   { of: "378cadff", name: "broadcast", operations: 15, messages: 83 },
+  { of: "4542b9c6", name: "lin-kv", operations: 45, messages: 274 },
+  { of: "4542b9c6", name: "broadcast", operations: 17, messages: 92 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
