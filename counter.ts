@@ -2,6 +2,11 @@
 /**
  * Counters: https://fly.io/dist-sys/4/
  *
+ * ```sh
+ * maelstrom test -w g-counter --bin ./counter.ts --node-count 3 \
+ *   --time-limit 20 --rate 100 --nemesis partition
+ * ```
+ *
  * Each node stores the sum of its own adds in seq-kv, under a key that no other
  * node writes. The counter is the total of all these sums. Nodes gossip their
  * sums to each other, so they can serve reads from memory.
@@ -128,8 +133,8 @@ export default function counter(node: Node): void {
       } catch (error) {
         if (!isCode(error, ErrorCode.preconditionFailed)) throw error;
       }
-      // This read sees the conflicting value, because seq-kv never shows a node
-      // an older state than the node has already observed.
+      // This read usually sees the conflicting value. If it is stale, the
+      // compare-and-set fails again, and the loop repeats.
       await loadSum(id);
       const [version, , by] = sums.get(id) ?? NO_SUM;
       if (version >= to[0] && by === me) return;

@@ -2,6 +2,10 @@
 /**
  * Echo: https://fly.io/dist-sys/1/
  *
+ * ```sh
+ * maelstrom test -w echo --bin ./echo.ts --node-count 1 --time-limit 10
+ * ```
+ *
  * Replies to each request with the value that the request contains.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and

@@ -2,6 +2,12 @@
 /**
  * Replicated log: https://fly.io/dist-sys/5a/
  *
+ * ```sh
+ * # Stages 5b and 5c
+ * maelstrom test -w kafka --bin ./kafka.ts --node-count 2 --concurrency 2n \
+ *   --time-limit 20 --rate 1000
+ * ```
+ *
  * Sends and offset commits are commands to a replicated state machine. Every
  * node applies the same commands in the same order, so all nodes agree on the
  * offsets and can serve polls from memory. This file defines the commands, and
@@ -42,8 +48,10 @@
  *   such a network, and with the default interval).
  */
 import {
+  checkSize,
   either,
   ErrorCode,
+  inBatches,
   json,
   natural,
   type Node,
@@ -105,19 +113,25 @@ export default function kafka(node: Node): void {
 
   node.serve("kafka", {
     send: async ({ key, msg }) => {
+      checkSize([key, msg]);
       const offset = await machine.submit([key, msg]);
       return { type: "send_ok", offset };
     },
     poll: ({ offsets }) => {
       validateOffsets(offsets);
       // Omit keys without messages, because they crash Maelstrom's checker.
-      const msgs = Object.entries(offsets).flatMap(([key, from]) => {
-        const page = logs.get(key)?.slice(from, from + POLL_SIZE);
-        return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
+      const pages = Object.entries(offsets).flatMap(([key, from]) => {
+        const messages = logs.get(key)?.slice(from, from + POLL_SIZE);
+        if (messages === undefined) return [];
+        const [page = []] = inBatches(messages);
+        return [[key, page.map((msg, i) => [from + i, msg])]];
       });
+      // If the messages are large, the rest must wait for the next poll.
+      const [msgs = []] = inBatches(pages);
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },
     commit_offsets: async ({ offsets }) => {
+      checkSize(offsets);
       validateOffsets(offsets);
       // Skip offsets that do not exceed the key's committed offset, because the
       // committed offset is already durable and never decreases.

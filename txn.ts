@@ -2,6 +2,13 @@
 /**
  * Totally available transactions: https://fly.io/dist-sys/6a/
  *
+ * ```sh
+ * # Stage 6c
+ * maelstrom test -w txn-rw-register --bin ./txn.ts --node-count 2 \
+ *   --concurrency 2n --time-limit 20 --rate 1000 --nemesis partition \
+ *   --consistency-models read-committed --availability total
+ * ```
+ *
  * Each node runs transactions on its own copy of the data, without
  * coordination. A Lamport clock orders the transactions, and the last write to
  * a key wins. A node numbers the changes to its copy and sends each peer a
@@ -38,11 +45,15 @@
  */
 import {
   array,
+  boolean,
   canonicalJson,
+  checkSize,
+  inBatches,
   integer,
   json,
   message,
   type Node,
+  type ObjectOf,
   type Of,
   optional,
   run,
@@ -58,22 +69,32 @@ type Write = [key: string, value: unknown, time: Time];
 /**
  * The fields of every message between nodes. `from` and `to` are the
  * incarnations of the sender and the receiver. `serial` increases with each
- * message that the sender sends.
+ * message that the sender sends. `parts` says that the sender accepts a delta in
+ * parts, which older releases do not.
  */
-const header = { from: string, to: string, serial: integer };
+const header = {
+  from: string,
+  to: string,
+  serial: integer,
+  parts: optional(boolean),
+};
+type Header = ObjectOf<typeof header>;
 
 /**
  * A message with the sender's changes from number `since` (exclusive) to number
  * `upTo` (inclusive). `seen` is the receiver's highest serial number that has
- * reached the sender. Releases without fences omit it.
+ * reached the sender. Releases without fences omit it. If the changes do not fit
+ * in one message, `total` is the number of the sender's last change.
  */
 const delta = message("delta", {
   ...header,
   seen: optional(integer),
   since: integer,
   upTo: integer,
+  total: optional(integer),
   writes: array(tuple<Write>(string, json, tuple<Time>(integer, string))),
 });
+type Delta = Of<typeof delta.request>;
 
 export default function transactions(node: Node): void {
   /** Time between two deltas to a peer, in ms. */
@@ -89,6 +110,7 @@ export default function transactions(node: Node): void {
 
   node.serve("txn-rw-register", {
     txn({ txn: ops }) {
+      checkSize(ops);
       const writes = new Map<string, unknown>();
       // An operation is ["w", key, value], or ["r", key, null] with the result
       // to be filled in.
@@ -123,8 +145,9 @@ export default function transactions(node: Node): void {
   // A starting node serves clients only after it has merged its peers' data.
   const onMerged = catchUpAtStartup(node, store, links);
 
-  node.on(delta, ({ from, to, serial, seen, since, upTo, writes }, { src }) => {
-    const link = links.hear(src, { from, serial });
+  node.on(delta, (body, { src }) => {
+    const { to, serial, seen, since } = body;
+    const link = links.hear(src, body);
     // A delta that was addressed to an earlier incarnation of this node omits
     // writes that the current incarnation may lack. One from before a fence may
     // have outlived its sender.
@@ -135,8 +158,11 @@ export default function transactions(node: Node): void {
     // on the missing changes.
     if (since > link.received) return reportGap(links, link, serial);
 
+    const writes = link.receive(body);
+    // A part of a large delta may end within a transaction, so it has to wait.
+    if (writes === undefined) return links.sendProgress(poll, link);
     for (const write of writes) store.merge(write);
-    link.recordDelta(writes, upTo, serial);
+    link.recordMerge(writes);
     onMerged(src);
   });
 
@@ -154,6 +180,8 @@ export default function transactions(node: Node): void {
  * at 1.
  */
 type Version = { key: string; value: unknown; time: Time; change: number };
+
+const toWrite = ({ key, value, time }: Version): Write => [key, value, time];
 
 const isAfter = ([a, x]: Time, [b, y]: Time) => a > b || (a === b && x > y);
 
@@ -275,6 +303,9 @@ class Link {
   /** The highest serial number that this node has received from the peer. */
   #seen = 0;
   #received = 0;
+  /** The parts of a large delta, and the change that completes them. */
+  #staged = new Map<string, Write>();
+  #stagedUntil = 0;
   #gap = 0;
   #gapTimer: Timer | undefined;
   /**
@@ -285,8 +316,8 @@ class Link {
   readonly #shared = new Map<string, Version>();
 
   /**
-   * The number of the peer's last change that this node has merged. All earlier
-   * changes have been merged too.
+   * The number of the peer's last change that this node has merged or staged, like
+   * all earlier changes.
    */
   get received(): number {
     return this.#received;
@@ -300,20 +331,37 @@ class Link {
     return this.#gap;
   }
 
-  recordMessage(serial: number): void {
+  recordMessage({ serial, parts = false }: Header): void {
     this.#seen = Math.max(this.#seen, serial);
+    this.#acceptsParts = parts;
   }
 
-  /** Records that the store has merged the peer's delta `serial`. */
-  recordDelta(writes: readonly Write[], upTo: number, serial: number): void {
+  /** Accepts a delta. Returns the writes to merge, unless parts are missing. */
+  receive({ serial, upTo, total = 0, writes }: Delta): Write[] | undefined {
+    this.#received = Math.max(this.#received, upTo);
+    this.#stagedUntil = Math.max(this.#stagedUntil, total);
+    if (serial >= this.#gap) this.#gap = 0;
+    if (this.#received >= this.#stagedUntil) {
+      const staged = this.#staged;
+      if (staged.size === 0) return writes;
+      this.#staged = new Map();
+      return [...staged.values(), ...writes];
+    }
+    for (const write of writes) {
+      const old = this.#staged.get(write[0]);
+      if (!old || isAfter(write[2], old[2])) this.#staged.set(write[0], write);
+    }
+    return undefined;
+  }
+
+  /** Records that the store has merged writes from the peer. */
+  recordMerge(writes: readonly Write[]): void {
     for (const [key, , time] of writes) {
       const version = this.store.get(key);
       if (version && !isAfter(version.time, time)) {
         this.#shared.set(key, version);
       }
     }
-    this.#received = Math.max(this.#received, upTo);
-    if (serial >= this.#gap) this.#gap = 0;
   }
 
   /** Records that changes are missing before the peer's delta `serial`. */
@@ -344,10 +392,11 @@ class Link {
   #reportSerial = 0;
   /** The most recent repair, and the time that it has to arrive, in ms. */
   #repair = { serial: 0, sentAt: 0, delay: 0 };
+  #acceptsParts = true;
 
   hasUnsentWrites(): boolean {
     const since = Math.max(this.#sent, this.#skipped);
-    if (this.#writesSince(since).length > 0) return true;
+    if (this.#versionsSince(since).length > 0) return true;
     this.#skipped = this.store.lastChange; // Do not examine these again.
     return false;
   }
@@ -355,23 +404,27 @@ class Link {
   /** Returns the contents of the delta `serial`, and counts them as sent. */
   takeDelta(scope: Scope, serial: number) {
     const since = scope === "unsent" ? this.#sent : this.#acknowledged;
-    const writes = this.#writesSince(since);
-    this.#sent = this.store.lastChange;
+    const { lastChange } = this.store;
+    const all = this.#versionsSince(since);
+    const [part = []] = this.#acceptsParts ? inBatches(all, toWrite) : [all];
+    const isWhole = part.length === all.length;
+    const writes = part.map(toWrite);
+    this.#sent = isWhole ? lastChange : part[part.length - 1].change;
+    this.#skipped = 0;
     if (since === this.#acknowledged) {
       const delay = resendDelay(writes);
       this.#repair = { serial, sentAt: this.node.now(), delay };
     }
-    return { seen: this.#seen, since, upTo: this.#sent, writes };
+    const total = isWhole ? undefined : lastChange;
+    return { seen: this.#seen, since, upTo: this.#sent, total, writes };
   }
 
-  /** Returns the writes after a change, except those that the peer has. */
-  #writesSince(since: number): Write[] {
-    return this.store.changesSince(since)
-      .filter((version) =>
-        version.time[1] !== this.incarnation &&
-        this.#shared.get(version.key) !== version
-      )
-      .map(({ key, value, time }) => [key, value, time]);
+  /** Returns the versions after a change, except those that the peer has. */
+  #versionsSince(since: number): Version[] {
+    return this.store.changesSince(since).filter((version) =>
+      version.time[1] !== this.incarnation &&
+      this.#shared.get(version.key) !== version
+    );
   }
 
   // -------------------------------------------- deciding when to send a repair
@@ -416,8 +469,11 @@ class Link {
   isBacklogSmall(): boolean {
     const since = this.#acknowledged;
     // A peer that never hears this node must not cause ever longer scans.
-    return !this.store.hasMoreSince(since, MAX_SCAN) &&
-      canonicalJson(this.#writesSince(since)).length < SMALL_DELTA;
+    if (this.store.hasMoreSince(since, MAX_SCAN)) return false;
+    const [writes = [], more] = inBatches(
+      this.#versionsSince(since).map(toWrite),
+    );
+    return more === undefined && canonicalJson(writes).length < SMALL_DELTA;
   }
 }
 
@@ -439,9 +495,9 @@ class Links {
   }
 
   /** Records a peer's message, and returns the link to its sender. */
-  hear(peer: string, { from, serial }: { from: string; serial: number }): Link {
-    const link = this.#select(peer, from);
-    link.recordMessage(serial);
+  hear(peer: string, head: Header): Link {
+    const link = this.#select(peer, head.from);
+    link.recordMessage(head);
     return link;
   }
 
@@ -478,9 +534,10 @@ class Links {
     this.node.send(link.peer, type({ ...head, received, gap }));
   }
 
-  #nextHeader(link: Link): { from: string; to: string; serial: number } {
+  #nextHeader(link: Link): Header {
     const serial = ++this.#lastSerial;
-    return { from: this.node.incarnation, to: link.incarnation, serial };
+    const from = this.node.incarnation;
+    return { from, to: link.incarnation, serial, parts: true };
   }
 }
 

@@ -2,6 +2,11 @@
 /**
  * Unique ID generation: https://fly.io/dist-sys/2/
  *
+ * ```sh
+ * maelstrom test -w unique-ids --bin ./unique_ids.ts --node-count 3 \
+ *   --time-limit 30 --rate 1000 --availability total --nemesis partition
+ * ```
+ *
  * An ID consists of the node's incarnation (its name and a random tag chosen at
  * startup) and a counter. The name distinguishes nodes, the tag distinguishes
  * restarts, and the counter distinguishes the IDs of one incarnation. This

@@ -16,6 +16,8 @@
 import {
   array,
   canonicalJson,
+  checkSize,
+  inBatches,
   json,
   message,
   type Node,
@@ -53,12 +55,18 @@ export default function gSet(node: Node): void {
   node.onInit(() => {
     if (node.peers.length === 0) return;
     node.every(interval, () => {
-      node.send(node.pick(node.peers), state({ elements: elements() }));
+      const peer = node.pick(node.peers);
+      // A large set takes several messages, each of which is useful alone.
+      const [first = [], ...rest] = inBatches(elements());
+      for (const part of [first, ...rest]) {
+        node.send(peer, state({ elements: part }));
+      }
     });
   });
 
   node.serve("g-set", {
     add({ element }) {
+      checkSize(element);
       merge([element]);
       return { type: "add_ok" };
     },

@@ -20,8 +20,10 @@ import {
   array,
   boolean,
   canonicalJson,
+  checkSize,
   ErrorCode,
   groupCommit,
+  inBatches,
   integer,
   isCode,
   json,
@@ -120,6 +122,7 @@ export function serveClients(
   perform: (op: Op) => Promise<Result>,
 ): void {
   async function valueOf(...op: Op): Promise<unknown> {
+    op.forEach(checkSize);
     const [error, value] = await perform(op);
     if (error === NO_ERROR) return value;
     throw new RpcError(error, `${value}`);
@@ -199,7 +202,9 @@ export default function linKv(
       batch.writes.length > 0 ? raft.propose(batch) : [],
       reads.length > 0 ? raft.confirm() : undefined,
     ]);
-    return { written: [...written], read: reads.map((op) => store.do(op)) };
+    // If the values are large, the sender must ask again for the rest.
+    const [read = []] = inBatches(reads.values().map((op) => store.do(op)));
+    return { written: [...written], read };
   }
 
   const submit = forwardToLeader(node, raft, lead, {
@@ -211,7 +216,10 @@ export default function linKv(
    * Submits an operation. Operations that arrive within the same interval are
    * sent as one batch.
    */
-  const perform = groupCommit(node, interval, submit, { patience: interval });
+  const perform = groupCommit(node, interval, submit, {
+    patience: interval,
+    fitsMessage: true,
+  });
   serveClients(node, (op) => {
     if (raft.isMember) return perform(op);
     throw new RpcError(ErrorCode.notAMember, `${node.id} is not a member`);
@@ -257,17 +265,25 @@ function forwardToLeader(
       .map((op): NumberedOp => [++lastWrite, op]);
     for (const [number] of writes) inFlight.add(number);
     const deadline = node.now() + RETRY_LIMIT;
+    let written: Result[] | undefined;
+    const read: Result[] = [];
     try {
       while (node.now() < deadline) {
         const dest = await chooseDestination(deadline);
         const [since = lastWrite + 1] = inFlight;
         const by = hasDisk ? node.id : node.incarnation;
-        const batch = { by, life: raft.lives, since, writes };
-        const done = dest && await attempt(dest, { batch, reads });
+        const request = {
+          batch: { by, life: raft.lives, since, writes: written ? [] : writes },
+          reads: reads.slice(read.length),
+        };
+        const done = dest && await attempt(dest, request);
         if (!done) continue;
-        const { written, read } = done;
+        written ??= done.written;
+        for (const result of done.read) read.push(result);
+        if (read.length < reads.length) continue;
+        const results = { written, read };
         return ops.map((op) =>
-          (isWrite(op) ? written : read).shift() ?? abandoned
+          (isWrite(op) ? results.written : results.read).shift() ?? abandoned
         );
       }
       throw new RpcError(ErrorCode.timeout, "no leader is known or reachable");
@@ -411,6 +427,12 @@ function serveMembership(node: Node, raft: StoreRaft): void {
 
 // -------------------------------------------------------------- state machine
 
+/** Returns a value's JSON for an error message, which must stay short. */
+function excerpt(value: unknown): string {
+  const text = canonicalJson(value);
+  return text.length > 200 ? `${text.slice(0, 200).toWellFormed()}…` : text;
+}
+
 /** An in-memory key-value map that executes operations. */
 export class Values {
   byKey = new Map<string, unknown>();
@@ -418,12 +440,12 @@ export class Values {
   do([f, key, value, to]: Op): Result {
     const name = canonicalJson(key);
     if (f !== "write" && !this.byKey.has(name)) {
-      return [ErrorCode.keyDoesNotExist, `there is no key ${name}`];
+      return [ErrorCode.keyDoesNotExist, `there is no key ${excerpt(key)}`];
     }
     const found = this.byKey.get(name);
     if (f === "read") return [NO_ERROR, found];
     if (f === "cas" && canonicalJson(found) !== canonicalJson(value)) {
-      const text = `${canonicalJson(found)} is not ${canonicalJson(value)}`;
+      const text = `${excerpt(found)} is not ${excerpt(value)}`;
       return [ErrorCode.preconditionFailed, text];
     }
     this.byKey.set(name, f === "cas" ? to : value);

@@ -30,7 +30,9 @@
 import {
   array,
   canonicalJson,
+  checkSize,
   either,
+  inBatches,
   integer,
   json,
   literal,
@@ -208,7 +210,10 @@ export default function listAppend(node: Node): void {
   const ordered = () =>
     createOrderedRunner(node, commitInterval, state, revealed);
   const serve = (run: (txn: Op[]) => Op[] | Promise<Op[]>) =>
-    node.on(txn, async ({ txn }) => ({ type: "txn_ok", txn: await run(txn) }));
+    node.on(txn, async ({ txn }) => {
+      checkSize(txn);
+      return { type: "txn_ok", txn: await run(txn) };
+    });
   switch (model) {
     case "strict-serializable":
       return serve(ordered().strictly);
@@ -361,7 +366,7 @@ function linkTo(node: Node, peer: string, interval: number): Link {
     transmit(_, last) {
       // A peer that stays silent must not cost more and more.
       if ((last?.count ?? 0) < GROWING_TRANSMISSIONS) {
-        batch = unacknowledged.peek(MAX_UNITS_PER_MESSAGE);
+        [batch = []] = inBatches(unacknowledged.peek(MAX_UNITS_PER_MESSAGE));
       }
       node.send(peer, news({ by: node.incarnation, first, units: batch }));
     },

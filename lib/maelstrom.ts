@@ -81,6 +81,7 @@ export {
   string,
   tuple,
 } from "./protocol/shapes.ts";
+export { checkSize, inBatches } from "./protocol/sizes.ts";
 export { parseMessage } from "./process/lines.ts";
 export {
   type AppendOp,
@@ -132,6 +133,7 @@ export {
   type Run,
   runsOf,
   Sequences,
+  splitRuns,
   type VersionVector,
   versionVector,
 } from "./blocks/sequences.ts";

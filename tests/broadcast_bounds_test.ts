@@ -292,11 +292,13 @@ Deno.test("broadcast: a backlog crosses a one-way link at once, but is not repea
       .map(({ body }) =>
         (body.runs as Run<unknown>[]).flatMap(([, , values]) => values).length
       );
-  // n2 hears what n1 has, but its alarms reach only n0, which cannot answer.
-  const open = ["n1 n0", "n1 n2", "n2 n0"];
+  // n2 hears what n1 and n0 have, but its alarms reach only n0, whose answers
+  // are lost.
+  const open = ["n1 n0", "n1 n2", "n2 n0", "n0 n2"];
+  let losesAnswers = true;
   cluster.isLost = (src, dest, { type }) =>
     !open.includes(`${src} ${dest}`) || type === "transfer" && src === "n2" ||
-    type === "batch" && dest === "n2";
+    dest === "n2" && (type === "batch" || type === "repair" && losesAnswers);
   await cluster.pass(5000);
   for (let message = 0; message < backlog; message++) {
     cluster.submit("n1", { type: "broadcast", message });
@@ -307,7 +309,7 @@ Deno.test("broadcast: a backlog crosses a one-way link at once, but is not repea
   assert.deepEqual(new Set(repeats), new Set([1000]));
 
   // Once a repeated answer arrives, the rest follows.
-  open.push("n0 n2");
+  losesAnswers = false;
   cluster.sent.length = 0;
   await cluster.pass(5000);
   assert.deepEqual(valuesSent("n0", "n2").slice(0, 2), [1000, backlog - 1000]);

@@ -23,6 +23,7 @@ const FIRST_TICK = 112.5;
 
 /** A node whose timers have no jitter. */
 class Subject {
+  #questions = 0;
   readonly node: Node;
   readonly clock = new Clock();
   readonly revealed = new Map<string, object>();
@@ -85,7 +86,7 @@ class Subject {
 
   /** Returns the node that this one treats as the root. */
   async root(): Promise<string> {
-    this.broadcast("where to?");
+    this.broadcast(`where to, at question ${++this.#questions}?`);
     return (await this.pass(1, "submit"))[0]?.dest ?? this.id;
   }
 }

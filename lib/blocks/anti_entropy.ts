@@ -11,6 +11,7 @@ import {
   type Run,
   runsOf,
   type Sequences,
+  splitRuns,
   type VersionVector,
   versionVector,
 } from "./sequences.ts";
@@ -73,7 +74,8 @@ export interface AntiEntropyOptions<T> {
  * gets a reply. Its peer answers the first copy of that request with the
  * values, and later copies with an empty reply. If an empty reply arrives
  * first, the values were probably lost, so the next synchronization requests
- * them under a new number. This scheme needs no estimate of the latency.
+ * them under a new number. This scheme needs no estimate of the latency. A
+ * reply holds at most 4 MB, and the node then requests the next part at once.
  *
  * This class uses the message types `digest`, `offer`, `repair`, `transfer` and
  * `transfer_data`.
@@ -112,8 +114,9 @@ export class AntiEntropy<T> {
    * arrives.
    */
   #transferNumber = 0;
-  /** The timer that repeats the request while a transfer is in progress. */
-  #retryTimer: Timer | undefined;
+  /** The transfer in progress, with the timer that repeats its request. */
+  #transfer: { peerVector: VersionVector; timer: Timer } | undefined;
+  #isReceivingParts = false;
   /** The last transfer that this node has sent to each peer. */
   readonly #served = new Map<string, { incarnation: string; number: number }>();
 
@@ -124,7 +127,9 @@ export class AntiEntropy<T> {
     const transferData = message("transfer_data", { number: natural, runs });
     this.#node = node;
     this.#known = known;
-    this.#sendRepair = (peer, runs) => node.send(peer, repair({ runs }));
+    this.#sendRepair = (peer, all) => {
+      for (const runs of splitRuns(all)) node.send(peer, repair({ runs }));
+    };
 
     node.on(digest, ({ have }, { src }) => this.push(src, have));
     node.on(offer, ({ have }, received) => {
@@ -138,17 +143,30 @@ export class AntiEntropy<T> {
       const isRepeated = last?.incarnation === incarnation &&
         number <= last.number;
       if (!isRepeated) this.#served.set(src, { incarnation, number });
-      const runs = isRepeated ? [] : known.missing(have);
+      const [runs = []] = splitRuns(isRepeated ? [] : known.missing(have));
       node.send(src, transferData({ number, runs }));
     });
 
-    node.on(transferData, ({ number, runs }) => {
-      if (number === this.#transferNumber) {
+    node.on(transferData, ({ number, runs }, { src }) => {
+      const isCurrent = number === this.#transferNumber;
+      const wanted = isCurrent ? this.#transfer?.peerVector : undefined;
+      if (isCurrent) {
         this.#transferNumber++;
         this.#endTransfer();
       }
-      if (runs.length > 0) options.onValues(runs, { isBulk: true });
+      if (runs.length === 0) return;
+      const gap = wanted && known.countLacking(wanted);
+      options.onValues(runs, { isBulk: true });
+      // One reply may not hold all values, so continue for as long as that helps.
+      if (!gap || known.countLacking(wanted) >= gap) return;
+      this.pull(src, wanted);
+      this.#isReceivingParts = this.#transfer !== undefined;
     });
+  }
+
+  /** @internal Whether a transfer in several parts is making progress. */
+  get isReceivingParts(): boolean {
+    return this.#isReceivingParts;
   }
 
   /**
@@ -168,7 +186,7 @@ export class AntiEntropy<T> {
   pull(peer: string, peerVector: VersionVector): void {
     const gap = this.#known.countLacking(peerVector);
     if (gap > MAX_SMALL_GAP) {
-      this.#startTransfer(peer);
+      this.#startTransfer(peer, peerVector);
     } else if (gap > 0) {
       this.#node.send(peer, digest({ have: this.#known.versions() }));
     }
@@ -202,8 +220,8 @@ export class AntiEntropy<T> {
     }
   }
 
-  #startTransfer(peer: string): void {
-    if (this.#retryTimer !== undefined) return;
+  #startTransfer(peer: string, peerVector: VersionVector): void {
+    if (this.#transfer !== undefined) return;
     const { incarnation } = this.#node;
     const number = this.#transferNumber;
     const request = () => {
@@ -211,16 +229,18 @@ export class AntiEntropy<T> {
       this.#node.send(peer, transfer({ incarnation, number, have }));
     };
     let retries = 0;
-    this.#retryTimer = this.#node.every(RETRY_INTERVAL, () => {
+    const timer = this.#node.every(RETRY_INTERVAL, () => {
       retries++;
       if (retries > MAX_RETRIES) this.#endTransfer();
       else request();
     });
+    this.#transfer = { peerVector, timer };
     request();
   }
 
   #endTransfer(): void {
-    this.#retryTimer?.cancel();
-    this.#retryTimer = undefined;
+    this.#transfer?.timer.cancel();
+    this.#transfer = undefined;
+    this.#isReceivingParts = false;
   }
 }

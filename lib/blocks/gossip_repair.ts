@@ -4,14 +4,23 @@
  * @module
  */
 import { type Node } from "../node/node.ts";
+import { canonicalJson } from "../protocol/json.ts";
 import { type Body, message } from "../protocol/messages.ts";
-import { array, natural, object, type Of, string } from "../protocol/shapes.ts";
+import {
+  array,
+  natural,
+  object,
+  type Of,
+  optional,
+  string,
+} from "../protocol/shapes.ts";
 import { AntiEntropy, type AntiEntropyOptions } from "./anti_entropy.ts";
 import {
   rangesBeyond,
   type Run,
   runsOf,
   type Sequences,
+  splitRuns,
   type VersionVector,
   versionVector,
 } from "./sequences.ts";
@@ -30,19 +39,24 @@ const MAX_REPEATED = 1000;
 /**
  * A node's report that repair has stalled, with the values that it is waiting
  * for, if any. `serial` increases with each alarm of an incarnation. An alarm
- * with the extra field `isOver` withdraws the earlier ones.
+ * with the extra field `isOver` withdraws the earlier ones. `suppliers` are the
+ * peers that should send those values. Older releases ask every peer.
  */
 const alarm = object({
   id: string,
   incarnation: string,
   serial: natural,
   lacks: versionVector,
+  suppliers: optional(array(string)),
 });
 type Alarm = Of<typeof alarm> & { readonly isOver?: true };
 const alarms = array(alarm);
 
 /** The `offer` of {@linkcode AntiEntropy}, which ignores the extra field. */
 const gossip = message("offer", { have: versionVector, alarms });
+
+const isEmpty = (vector: VersionVector): boolean =>
+  Object.keys(vector).length === 0;
 
 /** A node's state at one tick. */
 interface Observation {
@@ -62,7 +76,7 @@ interface Observation {
  *    tick, together with its own version vector.
  * 3. A peer requests the values that it lacks, which needs a two-way link.
  * 4. If they do not arrive, the peer lists them in an alarm of its own. That
- *    alarm travels along any path, and every node that has the values sends them.
+ *    alarm travels along any path, and names the peers that should send them.
  * 5. When its difference is gone, a node withdraws its alarm from all peers.
  *
  * Values therefore spread among all nodes that can reach each other, even
@@ -113,7 +127,9 @@ export class GossipRepair<T> {
     const repair = message("repair", { runs: runsOf(options.value) });
     this.#node = node;
     this.#known = known;
-    this.#sendValues = (peer, runs) => node.send(peer, repair({ runs }));
+    this.#sendValues = (peer, all) => {
+      for (const runs of splitRuns(all)) node.send(peer, repair({ runs }));
+    };
     this.#antiEntropy = new AntiEntropy(node, known, {
       ...options,
       onOffer: (have, { src, body }) => this.#onOffer(src, have, body),
@@ -184,12 +200,33 @@ export class GossipRepair<T> {
       const vectors = overdue.flatMap(({ heard }) => [...heard.values()]);
       const lacks = rangesBeyond(this.#known.versions(), vectors);
       this.#nextAlarmTick = this.#ticks + ALARM_TICKS;
-      this.#remember({ ...next, lacks });
+      const suppliers = this.#chooseSuppliers(lacks, own?.suppliers ?? []);
+      this.#remember({ ...next, lacks, suppliers });
     } else if (own !== undefined) {
       const alarms: Alarm[] = [{ ...next, isOver: true }];
       this.#remember(alarms[0]);
       for (const peer of peers) this.#node.send(peer, gossip({ have, alarms }));
     }
+  }
+
+  /**
+   * Chooses the peers that should send the lacking values. It prefers those whose
+   * messages have just arrived, and takes as few as have all the values. Such a
+   * peer may never hear the alarm, so each alarm adds others to the `last` ones.
+   */
+  #chooseSuppliers(lacks: VersionVector, last: readonly string[]): string[] {
+    if (isEmpty(lacks) || this.#antiEntropy.isReceivingParts) return [];
+    const suppliers = [...last];
+    let left = lacks;
+    for (const { heard } of this.#observations.toReversed()) {
+      for (const [peer, vector] of heard) {
+        if (suppliers.includes(peer)) continue;
+        const rest = rangesBeyond(vector, [left]);
+        if (canonicalJson(rest) !== canonicalJson(left)) suppliers.push(peer);
+        left = rest;
+      }
+    }
+    return suppliers;
   }
 
   #isBehind(): boolean {
@@ -239,7 +276,7 @@ export class GossipRepair<T> {
     const alarms = this.#activeAlarms();
     if (alarms.length === 0) return;
     const isQuiet = !this.#hasMore(this.#gossiped, have) &&
-      alarms.every(({ lacks }) => Object.keys(lacks).length === 0);
+      alarms.every(({ lacks }) => isEmpty(lacks));
     this.#quietTicks = isQuiet ? this.#quietTicks + 1 : 0;
     if (this.#quietTicks > QUIET_TICKS && this.#ticks % SLOW_TICKS > 0) return;
     this.#gossiped = have;
@@ -263,21 +300,26 @@ export class GossipRepair<T> {
   }
 
   /**
-   * Sends the values that an alarm lists, however many they are. If the node
-   * still waits for the same first value of an origin as in its last alarm, the
-   * link to it may be cut forever. Only a few of those values are sent again,
-   * and the rest follows if they arrive.
+   * Sends the values that an alarm asks of this node, however many they are. If
+   * the node still waits for the same first value of an origin as in its last
+   * alarm, the link to it may be cut forever. Only a few of those values are sent
+   * again, and the rest follows if they arrive.
    */
-  #answer({ id, lacks }: Alarm, last: Alarm | undefined): void {
-    const entries = Object.entries(lacks);
+  #answer(alarm: Alarm, last: Alarm | undefined): void {
+    const asksMe = ({ suppliers }: Alarm): boolean =>
+      suppliers?.includes(this.#node.id) ?? true;
+    if (!asksMe(alarm)) return;
+    const answered = last && asksMe(last) ? last.lacks : {};
+    const entries = Object.entries(alarm.lacks);
     const { fresh, repeated } = Object.groupBy(
       entries,
       ([origin, [first]]) =>
-        first === last?.lacks[origin]?.[0] ? "repeated" : "fresh",
+        first === answered[origin]?.[0] ? "repeated" : "fresh",
     );
     const valuesOf = (part: typeof entries = [], limit = Infinity): Run<T>[] =>
       this.#known.missing({}, { among: Object.fromEntries(part), limit });
-    const runs = [...valuesOf(fresh), ...valuesOf(repeated, MAX_REPEATED)];
-    if (runs.length > 0) this.#sendValues(id, runs);
+    const [few = []] = splitRuns(valuesOf(repeated, MAX_REPEATED));
+    const runs = [...valuesOf(fresh), ...few];
+    if (runs.length > 0) this.#sendValues(alarm.id, runs);
   }
 }

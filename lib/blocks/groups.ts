@@ -6,6 +6,7 @@
  */
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { type Node } from "../node/node.ts";
+import { inBatches } from "../protocol/sizes.ts";
 
 interface Waiting<T, R> {
   readonly value: T;
@@ -13,7 +14,7 @@ interface Waiting<T, R> {
   readonly reject: (error: unknown) => void;
 }
 
-/** The options of {@linkcode groupCommit}, which control pipelining. */
+/** The options of {@linkcode groupCommit}, which shape its commits. */
 export interface GroupCommitOptions {
   /**
    * The longest time that a commit waits for the previous commit, in ms. After
@@ -24,6 +25,13 @@ export interface GroupCommitOptions {
   readonly patience?: number;
   /** The maximum number of concurrent commits. @default Infinity */
   readonly window?: number;
+  /**
+   * Whether to limit a group to 4 MB of JSON, because it travels in a message. A
+   * larger value is committed alone.
+   *
+   * @default false
+   */
+  readonly fitsMessage?: boolean;
 }
 
 /** The maximum number of values that may wait for a commit. */
@@ -90,7 +98,7 @@ export function groupCommit<T, R>(
   commit: (group: readonly T[], place: number) => Promise<readonly R[] | void>,
   options: GroupCommitOptions = {},
 ): (value: T) => Promise<R | void> {
-  const { patience = Infinity, window = Infinity } = options;
+  const { patience = Infinity, window = Infinity, fitsMessage } = options;
   let waiting: Waiting<T, R | void>[] = [];
   let isCommitting = false;
   const inFlight = new Map<number, Promise<void>>();
@@ -99,6 +107,10 @@ export function groupCommit<T, R>(
     const group = waiting;
     waiting = [];
     try {
+      if (fitsMessage) {
+        const [first] = inBatches(group, ({ value }) => value);
+        waiting = group.splice(first.length);
+      }
       const results = await commit(group.map(({ value }) => value), place);
       if (results && results.length !== group.length) {
         const text = `${results.length} results for ${group.length} values`;

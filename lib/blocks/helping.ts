@@ -6,6 +6,7 @@
 import { type Node } from "../node/node.ts";
 import { type Timer } from "../node/runtime.ts";
 import { type Shape } from "../protocol/shapes.ts";
+import { inBatches } from "../protocol/sizes.ts";
 import { elapsed } from "./elapsed.ts";
 
 /** How long writers help after a call for help, in ms. */
@@ -20,7 +21,7 @@ interface HelpingOptions<B> {
   readonly unapplied: (batches: readonly B[]) => B[];
   /** Puts a call for help into the log, where every writer finds it. */
   readonly call: () => Promise<void>;
-  readonly write: (batches: B[]) => Promise<void>;
+  readonly write: (batches: B[]) => Promise<unknown>;
 }
 
 /**
@@ -62,7 +63,8 @@ export class Helping<B> {
     const { node: { id, linKv }, options } = this;
     this.#announced = options.unapplied([...this.#announced, ...batches]);
     if (this.#announced.length === 0) return;
-    linKv.write(this.prefix + id, this.#announced, retry);
+    const [oldest] = inBatches(this.#announced);
+    linKv.write(this.prefix + id, oldest, retry);
     if (
       this.#isCalling || elapsed(this.node, this.#calledAt) < HELP_PERIOD / 2
     ) {

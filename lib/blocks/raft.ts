@@ -27,6 +27,7 @@ import {
   type Shape,
   tuple,
 } from "../protocol/shapes.ts";
+import { inBatches, jsonBytes } from "../protocol/sizes.ts";
 
 /**
  * The state machine that Raft replicates. Every node has a copy, which only the
@@ -238,6 +239,8 @@ const HEARTBEAT = 2;
 const MAX_BACKOFF = 4;
 /** The maximum number of entries in one message. */
 const MAX_ENTRIES = 1000;
+/** The size of the largest snapshot, which is one message, in bytes. */
+const MAX_SNAPSHOT_BYTES = 256_000_000;
 
 /**
  * A Raft server. It follows Figure 2 of Ongaro and Ousterhout, "In Search of an
@@ -307,6 +310,8 @@ export class Raft<C, R> {
   #applied = 0;
   /** The members as of the last applied entry. */
   #appliedMembers: readonly string[] = [];
+  /** The last index at which the state was too large for a snapshot. */
+  #oversizedAt = 0;
 
   // Followers and candidates
   /**
@@ -1001,7 +1006,7 @@ export class Raft<C, R> {
       return this.#node.send(id, install({ term, round, snapshot }));
     }
     const prev: Position = [before, prevTerm ?? 0];
-    const entries = [...log.from(follower.next, MAX_ENTRIES)];
+    const [entries = []] = inBatches(log.from(follower.next, MAX_ENTRIES));
     this.#node.send(
       id,
       this.#append({ term, round, prev, entries, commit: this.#commit }),
@@ -1293,7 +1298,8 @@ export class Raft<C, R> {
   #compact(): void {
     const log = this.#log;
     const { snapshotEvery } = this.#options;
-    if (this.#applied - (log.snapshot?.at[0] ?? 0) < snapshotEvery) return;
+    const last = Math.max(log.snapshot?.at[0] ?? 0, this.#oversizedAt);
+    if (this.#applied - last < snapshotEvery) return;
     // The leader keeps the entries that reachable followers still need.
     const matches = [...this.#followers.values()]
       .filter(({ silence }) => silence <= ELECTION)
@@ -1302,6 +1308,12 @@ export class Raft<C, R> {
     const upTo = Math.max(oldest, Math.min(this.#applied, ...matches));
     const at: Position = [this.#applied, log.termAt(this.#applied) ?? 0];
     const state = this.#machine.snapshot();
+    if (jsonBytes(state) > MAX_SNAPSHOT_BYTES) {
+      this.#oversizedAt = this.#applied;
+      return this.#node.log(
+        "warning: the state is too large for a snapshot, so the log keeps growing",
+      );
+    }
     log.compact({ at, members: [...this.#appliedMembers], state }, upTo);
   }
 

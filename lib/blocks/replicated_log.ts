@@ -6,9 +6,13 @@
  */
 import { type Node } from "../node/node.ts";
 import { type Shape, string, tuple } from "../protocol/shapes.ts";
+import { jsonBytes, MAX_BATCH_BYTES } from "../protocol/sizes.ts";
 import { LogReader, SEGMENT_SLOTS } from "./log_reader.ts";
 import { NetworkGuess } from "./network_guess.ts";
 import { range, SlotLog } from "./slots.ts";
+
+/** The size of a segment of small entries, in bytes. */
+const TYPICAL_SEGMENT_BYTES = 5000;
 
 /** The options of {@linkcode ReplicatedLog}, which define its entries. */
 export interface ReplicatedLogOptions<T> {
@@ -62,7 +66,8 @@ type Chosen<T> = [proposal: string, entry: T];
  * To save requests, every 128 slots are merged and stored again as a *segment*.
  * Segment `i` is stored before any node writes the first slot of segment
  * `i + 2`. A restarted node reads the segments first, and then the remaining
- * slots. Client requests wait until it has applied the whole log.
+ * slots. A segment of more than 4 MB is stored as `null`, so that nodes read its
+ * slots instead. Client requests wait until it has applied the whole log.
  *
  * @example
  * ```ts
@@ -97,7 +102,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   readonly #node: Node;
   readonly #options: ReplicatedLogOptions<T>;
   readonly #slots: SlotLog<Chosen<T>, null>;
-  readonly #segments: SlotLog<T, null>;
+  readonly #segments: SlotLog<T | null, null>;
   /** Decides when and how far to read. Safety does not depend on it. */
   readonly #reader: LogReader;
 
@@ -149,7 +154,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     this.#options = options;
     const slot = tuple<Chosen<T>>(string, shape);
     this.#slots = new SlotLog(node.linKv, name, slot, null);
-    this.#segments = new SlotLog(node.linKv, `${name}/segment`, shape, null);
+    this.#segments = new SlotLog<T | null, null>(
+      node.linKv,
+      `${name}/segment`,
+      shape,
+      null,
+    );
     this.network = new NetworkGuess(node);
     this.#reader = new LogReader(node, this.network, {
       length: () => this.#next,
@@ -350,7 +360,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   async #readSegments(count: number): Promise<boolean> {
     const ahead = Math.ceil(this.#next / SEGMENT_SLOTS);
     const first = Math.max(ahead, this.#unreadSegment);
-    const found = await this.#segments.readMany(range(first, first + count));
+    const indices = range(first, first + count);
+    const options = { retry: true, replyBytes: TYPICAL_SEGMENT_BYTES };
+    const found = await this.#segments.readMany(indices, options);
     this.#unreadSegment = first + found.size;
     for (const [index, segment] of found) {
       // The node reads the slots of a segment that it cannot use.
@@ -369,7 +381,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   async #save(end: number): Promise<void> {
     for (const [index, entries] of this.#unsaved) {
       if ((index + 1) * SEGMENT_SLOTS > end) continue;
-      await this.#segments.claim(index, this.#options.merge(entries));
+      const segment = this.#options.merge(entries);
+      // Nodes of every release read the slots of an invalid segment instead.
+      const isTooLarge = jsonBytes(segment) > MAX_BATCH_BYTES;
+      await this.#segments.writeIfEmpty(index, isTooLarge ? null : segment);
       this.#unsaved.delete(index);
     }
   }

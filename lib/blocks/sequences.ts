@@ -22,6 +22,7 @@ import {
   string,
   tuple,
 } from "../protocol/shapes.ts";
+import { inBatches } from "../protocol/sizes.ts";
 
 /**
  * Consecutive values of one origin. `start` is the sequence number of the first
@@ -182,6 +183,32 @@ export function appendRun<T>(
   const last = continuedRun(runs, origin, start);
   if (last === undefined) runs.push([origin, start, [...values]]);
   else for (const value of values) last[2].push(value);
+}
+
+/**
+ * Divides runs into lists that each fit in a message, like {@linkcode inBatches}.
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { splitRuns } from "glomers";
+ *
+ * const large = "x".repeat(3_000_000);
+ * const [first, second] = splitRuns([["n0", 0, [large, large]]]);
+ * assert.deepEqual([first, second], [[["n0", 0, [large]]], [["n0", 1, [large]]]]);
+ * ```
+ */
+export function* splitRuns<T>(runs: Run<T>[]): Generator<Run<T>[], void> {
+  const numbered = runs.values().flatMap(([origin, start, values]) =>
+    values.values().map((value, i) => ({ origin, number: start + i, value }))
+  );
+  for (const batch of inBatches(numbered, ({ value }) => value)) {
+    const part: Run<T>[] = [];
+    for (const { origin, number, value } of batch) {
+      appendValue(part, origin, number, value);
+    }
+    yield part;
+  }
 }
 
 /** Appends a single value, like {@linkcode appendRun}. */

@@ -8,14 +8,10 @@ import { type KV, type KVOptions } from "../rpc/kv.ts";
 import { type Shape } from "../protocol/shapes.ts";
 
 const retry = { retry: true };
-/** The options of a read that may wait in a long queue at the store. */
-const once = { timeout: 60_000 };
-/** The number of slots whose reads are too few to form such a queue. */
+/** The number of slots up to which it is cheaper to read beyond the log's end. */
 const SHORT_LOG = 256;
 /** The number of reads that sample a longer log. */
 const SAMPLES = 16;
-/** The number of reads at the end of a queue that are retried. */
-const RETRIED = 16;
 
 /**
  * A log of numbered slots under one key prefix in a linearizable store. Each
@@ -143,40 +139,30 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   }
 
   /**
-   * @internal Reads slots in one round trip, unless messages are lost. Returns
-   * their values by index, in order and up to the first empty slot.
+   * @internal Reads slots concurrently. Returns their values by index, in order
+   * and up to the first empty slot.
    */
-  async readMany(indices: readonly number[]): Promise<Map<number, T | Other>> {
-    const replies = new Map<number, T | Other | undefined>();
-    let firstEmpty = Infinity;
-    const read = async (index: number, options?: KVOptions): Promise<void> => {
-      const value = await this.read(index, options);
-      replies.set(index, value);
-      if (value === undefined) firstEmpty = Math.min(firstEmpty, index);
-    };
-
-    // Retrying reads that are merely queued would lengthen the queue, so only
-    // the last few are retried. Their replies show that the queue has drained.
-    const queued = indices.slice(0, -RETRIED);
-    const attempts = queued.map((index) => read(index, once));
-    Promise.allSettled(attempts); // The reads that fail are repeated below.
-    await Promise.all(indices.slice(-RETRIED).map((index) => read(index)));
-    await Promise.all(queued.map((index, i) => {
-      if (replies.has(index) || index > firstEmpty) return undefined;
-      // The first attempt may only be late, and then saves a round trip.
-      const repeat = read(index);
-      return Promise.race([repeat, attempts[i].catch(() => repeat)]);
-    }));
-    const found = indices.filter((index) => index < firstEmpty);
-    return new Map(found.map((i) => [i, replies.get(i) as T | Other]));
+  async readMany(
+    indices: readonly number[],
+    options?: KVOptions,
+  ): Promise<Map<number, T | Other>> {
+    const reads = indices.map((index) => this.read(index, options));
+    Promise.allSettled(reads); // The reads after an empty slot do not matter.
+    const found = new Map<number, T | Other>();
+    for (const [i, read] of reads.entries()) {
+      const value = await read;
+      if (value === undefined) break;
+      found.set(indices[i], value);
+    }
+    return found;
   }
 
   /**
    * Reads all slots from `first` up to the first empty slot. The first round
    * trip reads slot `first`, and the second probes the offsets 1, 2, 4, 8 and so
-   * on to bound the log's length. The last reads the remaining slots. Above 256
-   * slots, one more round trip narrows the bound first, so a long log
-   * takes four round trips and about one request per slot.
+   * on to bound the log's length. Above 256 slots, a third narrows that bound.
+   * The remaining slots are then read as fast as the store answers, so a long log
+   * takes about one request per slot.
    *
    * @param expected the number of slots that one set of probes covers, which
    * must be a power of two
@@ -219,10 +205,6 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
     if (end > SHORT_LOG) {
       const step = end / 2 / SAMPLES;
       await readAll(range(0, SAMPLES).map((i) => end - 1 - i * step));
-      const indices = missing().map((offset) => first + offset);
-      const values = await this.readMany(indices);
-      values.forEach((value, index) => found.set(index - first, value));
-      if (values.size < indices.length) end = indices[values.size] - first;
     }
     await readAll(missing());
     const values = range(0, end).map((offset) =>

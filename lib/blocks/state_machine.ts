@@ -19,6 +19,7 @@ import {
   string,
   tuple,
 } from "../protocol/shapes.ts";
+import { inBatches, jsonBytes } from "../protocol/sizes.ts";
 import { WriterChoice } from "./writer_choice.ts";
 
 /**
@@ -57,6 +58,11 @@ const MAX_RELAYED = 256;
  * The size of the range of batch numbers that is reserved for each incarnation.
  */
 const INCARNATION = 2 ** 32;
+/**
+ * The size of the largest batch that a compare-and-set can hold twice, in bytes.
+ * Older releases may send or announce a larger one, but never write it.
+ */
+const MAX_WRITABLE_BYTES = 260_000_000;
 /** The lane of a call for help, which is an empty batch that counts as applied. */
 const HELP = "help";
 
@@ -181,7 +187,7 @@ export class StateMachine<C, R> {
   /** The number of slots that this node has had to read from lin-kv. */
   #slotsRead = 0;
   /** Queues batches for the next available log slot. */
-  readonly #write: (batches: Batch<C>[]) => Promise<void>;
+  readonly #enqueue: (batches: Batch<C>[]) => Promise<void>;
   /**
    * For each peer, the slots that this node has written but not yet reported to
    * that peer.
@@ -227,28 +233,28 @@ export class StateMachine<C, R> {
       node,
       0,
       (commands: readonly C[], lane) => this.#submitBatch([...commands], lane),
-      { patience, window: LANES },
+      { patience, window: LANES, fitsMessage: true },
     );
-    this.#write = groupCommit(
+    this.#enqueue = groupCommit(
       node,
       interval,
       (groups: readonly Batch<C>[][]) => this.#writeSlot(groups.flat()),
-      { patience: PIPELINE_DELAY },
+      { patience: PIPELINE_DELAY, fitsMessage: true },
     );
     this.#helping = new Helping(node, `${name}/waiting/`, {
       batches,
       unapplied: (batches) => this.#unapplied(batches),
       call: () => this.#log.writeAhead([[HELP, 0, []]]),
-      write: this.#write,
+      write: (batches) => this.#write(batches),
     });
     node.reveal("state-machine", { machine: this, lanes: this.#applied });
     node.onInit(() => {
       this.#starting = this.#start().finally(() => this.#starting = undefined);
       node.holdRequests(this.#starting);
     });
-    node.on(this.#append, ({ batch }, { src }) => {
+    node.on(this.#append, async ({ batch }, { src }) => {
       this.#refuseClients(src);
-      return this.#write([batch]);
+      await this.#write([batch]);
     });
     node.on(this.#written, ({ slots }, { src }) => {
       this.#refuseClients(src);
@@ -368,6 +374,16 @@ export class StateMachine<C, R> {
 
   // ----------------------------------------------------------- writing batches
 
+  /** Queues batches for as many slots as their size requires. */
+  #write(batches: readonly Batch<C>[]): Promise<unknown> {
+    const writable = batches.filter((batch) => {
+      if (jsonBytes(batch) <= MAX_WRITABLE_BYTES) return true;
+      this.#node.log(`skipped a batch of ${batch[0]} that no slot can hold`);
+      return false;
+    });
+    return Promise.all([...inBatches(writable)].map(this.#enqueue));
+  }
+
   async #writeSlot(candidates: readonly Batch<C>[]): Promise<void> {
     const batches = this.#unapplied(candidates);
     if (batches.length === 0) return;
@@ -413,8 +429,9 @@ export class StateMachine<C, R> {
   }
 
   #sendSlots(peer: string): void {
-    const slots = this.#unsent.get(peer) ?? [];
-    this.#node.send(peer, this.#written({ slots }));
+    for (const slots of inBatches(this.#unsent.get(peer) ?? [])) {
+      this.#node.send(peer, this.#written({ slots }));
+    }
     this.#unsent.delete(peer);
   }
 }

@@ -95,7 +95,7 @@ export class WriteAheadLog<T> {
         apply(values);
         if (by === mine.by) return;
       }
-    });
+    }, { fitsMessage: true });
   }
 
   /** Resolves when all values that were in the log have been applied. */

@@ -38,6 +38,13 @@ interface PendingCall {
   readonly abort: () => void;
 }
 
+interface TimedOutCall {
+  readonly dest: string;
+  readonly start: number;
+  /** The call, if it accepts a late reply. */
+  readonly call?: Call;
+}
+
 /** Matches replies to requests, and times out the requests without a reply. */
 export class Calls {
   readonly #silentServices: SilentServices;
@@ -48,7 +55,7 @@ export class Calls {
    * The most recent requests that timed out. A late reply to such a request
    * increases the timeout for subsequent requests to that destination.
    */
-  readonly #timedOut = new Map<number, { dest: string; start: number }>();
+  readonly #timedOut = new Map<number, TimedOutCall>();
   #lastMsgId: number;
 
   /** @param queue learns the speed of the network from the calls to services */
@@ -97,9 +104,11 @@ export class Calls {
     const start = this.runtime.now();
     const fail = (error: unknown) => this.#end(id)?.call.reject(error);
     const timer = this.runtime.setTimer(() => {
-      this.#timedOut.set(id, { dest, start });
+      const waiting = options.acceptsLateReply ? call : undefined;
+      this.#timedOut.set(id, { dest, start, call: waiting });
       const [oldest] = this.#timedOut.keys();
       if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
+      if (waiting) return void this.#end(id);
       const text = `no reply from ${dest} to ${type} within ${timeout} ms`;
       fail(new RpcError(ErrorCode.timeout, text));
     }, timeout);
@@ -114,14 +123,21 @@ export class Calls {
     this.queue.fromServer(id, (this.#pending.get(id) ?? late)?.start);
     this.#silentServices.replied(src);
     const pending = this.#end(id);
-    if (pending === undefined) { // The reply is late, duplicated or unsolicited.
-      if (late !== undefined) this.#updateTimeout(late.dest, late.start);
-      this.#timedOut.delete(id);
-      return;
+    if (pending !== undefined) {
+      this.#complete(pending.call, pending.start, reply);
     }
-    const { dest, request: { body, answer }, resolve, reject } = pending.call;
+    if (late === undefined) return;
+    this.#timedOut.delete(id);
+    this.#updateTimeout(late.dest, late.start);
+    if (late.call === undefined) return;
+    this.runtime.onAsync?.();
+    this.#complete(late.call, late.start, reply);
+  }
+
+  #complete(call: Call, start: number, reply: Body): void {
+    const { dest, request: { body, answer }, resolve, reject } = call;
     if (reply.type === "error") return reject(errorIn(reply));
-    this.#updateTimeout(dest, pending.start);
+    this.#updateTimeout(dest, start);
     if (answer.test(reply)) return resolve(reply);
     const problem = `malformed reply from ${dest} to ${body.type}`;
     const text = `${problem}: expected ${answer.expected}`;

@@ -12,6 +12,7 @@ import {
 } from "../protocol/messages.ts";
 import { shapeAndOptions } from "../node/legacy.ts";
 import { plainCopy } from "../protocol/plain_copy.ts";
+import { RequestWindow } from "./request_window.ts";
 import { Retry } from "./retry.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
 import {
@@ -21,15 +22,18 @@ import {
   type Shape,
   string,
 } from "../protocol/shapes.ts";
+import { jsonBytes } from "../protocol/sizes.ts";
 
 /** The options of a request to a key-value service. */
 export interface KVOptions extends RpcOptions {
   /**
-   * Whether to retry until a reply arrives. A retry is sent whenever the
-   * service takes longer than usual to reply, and a reply to any attempt is
-   * accepted. With retries, `timeout` applies to each attempt and defaults to
-   * 10,000 ms. An unresponsive service receives about 30 attempts in the first
-   * 10 s, and then one per second.
+   * Whether to retry until a reply arrives. A request is resent if it appears to
+   * be lost, but not if it is merely queued, and a reply to any attempt is
+   * accepted, even after `timeout`. An unresponsive service receives about 30
+   * attempts of a request in the first 10 s, and then one per second.
+   *
+   * You can start any number of such requests at once. The client sends them as
+   * fast as the service answers, and holds the others back.
    *
    * Several attempts may take effect, even after the call has returned:
    *
@@ -43,6 +47,8 @@ export interface KVOptions extends RpcOptions {
    * @default false
    */
   readonly retry?: boolean;
+  /** @internal The expected size of a large reply, in bytes. */
+  readonly replyBytes?: number;
 }
 
 /** The options of a compare-and-set. */
@@ -102,7 +108,7 @@ export class KV {
     private readonly client: RpcClient,
     readonly service: string,
   ) {
-    this.#retry = new Retry(client);
+    this.#retry = new Retry(client, new RequestWindow());
   }
 
   /**
@@ -117,10 +123,14 @@ export class KV {
     request: OutgoingRequest<R>,
     options: KVOptions = {},
   ): Promise<R> {
-    const { retry, ...others } = options;
-    const once = (options: RpcOptions) =>
-      this.client.rpc(this.service, request, options);
-    return retry ? this.#retry.ask(once, others) : once(others);
+    const { client, service } = this;
+    const { retry, replyBytes, ...others } = options;
+    const once = (options: RpcOptions) => client.rpc(service, request, options);
+    if (!retry) return once(others);
+    return this.#retry.ask(once, others, {
+      bytes: () => replyBytes ?? jsonBytes(request.body),
+      probe: (options) => client.rpc(service, read({ key: "probe" }), options),
+    });
   }
 
   /**

@@ -19,6 +19,11 @@ export interface RpcOptions {
    * signal's abort reason.
    */
   readonly signal?: AbortSignal;
+  /**
+   * @internal Whether a reply after the timeout still completes the request. If
+   * none arrives, the promise never settles.
+   */
+  readonly acceptsLateReply?: boolean;
 }
 
 /** The options of a request with retries. */

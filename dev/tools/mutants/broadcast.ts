@@ -66,7 +66,7 @@ export const broadcastBugs: readonly Bug[] = [
     bug:
       "only the first bulk transfer is stored, and later ones are just marked as received",
     file: "lib/blocks/anti_entropy.ts",
-    from: "if (runs.length > 0) options.onValues(runs, { isBulk: true });",
+    from: "options.onValues(runs, { isBulk: true });",
     to:
       "if (number > 0) known.add(runs); else options.onValues(runs, { isBulk: true });",
     target: "broadcast",
@@ -160,8 +160,8 @@ export const broadcastBugs: readonly Bug[] = [
     name: "lib-asks-once",
     bug: "a request that should be retried is sent only once",
     file: "lib/rpc/kv.ts",
-    from: "return retry ? this.#retry.ask(once, others) : once(others);",
-    to: "return once(retry ? others : others);",
+    from: "if (!retry) return once(others);",
+    to: "if (!retry || retry) return once(others);",
     target: "broadcast-durable",
   },
 ];

@@ -19,8 +19,8 @@ export const setBugs: readonly Bug[] = [
     bug:
       "a node gossips only its newest elements, even if older gossip was lost",
     file: "beyond/g_set.ts",
-    from: "state({ elements: elements() })",
-    to: "state({ elements: elements().slice(-10) })",
+    from: "inBatches(elements())",
+    to: "inBatches(elements().slice(-10))",
     target: "g-set",
   },
 ];

@@ -1,0 +1,227 @@
+/** Tests that large values travel in bounded messages, and stop no program. */
+import assert from "node:assert/strict";
+import { type Body, type Program } from "@glomers/maelstrom";
+import broadcast from "../broadcast.ts";
+import gSet from "../beyond/g_set.ts";
+import kafka from "../kafka.ts";
+import linKv from "../beyond/lin_kv.ts";
+import listAppend from "../beyond/list_append.ts";
+import txn from "../txn.ts";
+import { Cluster } from "./support/cluster.ts";
+import { continuations, harness } from "./support/harness.ts";
+
+const MB = 1_000_000;
+/** Values of which two fit in one batch of 4 MB. */
+const VALUES = ["a", "b", "c", "d"].map((text) => text.repeat(1.35 * MB));
+
+interface Subject {
+  readonly program: Program;
+  readonly args?: readonly string[];
+  readonly write: (value: string, key: number) => Body;
+  /** Returns the number of values that a node has, of those under `keys`. */
+  readonly count: (ask: Ask, keys: number[]) => Promise<number>;
+}
+type Ask = (body: Body) => Promise<Body>;
+
+const lengthOf = (field: string): Subject["count"] => async (ask) =>
+  ((await ask({ type: "read" }))[field] as unknown[]).length;
+
+const transactions: Omit<Subject, "program"> = {
+  write: (value, key) => ({ type: "txn", txn: [["w", key, value]] }),
+  async count(ask, keys) {
+    const { txn } = await ask({
+      type: "txn",
+      txn: keys.map((key) => ["r", key, null]),
+    });
+    return (txn as unknown[][]).filter(([, , value]) => value !== null).length;
+  },
+};
+const broadcasts: Subject = {
+  program: broadcast,
+  write: (message) => ({ type: "broadcast", message }),
+  count: lengthOf("messages"),
+};
+
+const SUBJECTS: Readonly<Record<string, Subject>> = {
+  "broadcast": broadcasts,
+  "broadcast --durable": { ...broadcasts, args: ["--durable"] },
+  "kafka": {
+    program: kafka,
+    write: (msg, key) => ({ type: "send", key: `${key % 2}`, msg }),
+    async count(ask) {
+      const offsets: Record<string, number> = { 0: 0, 1: 0 };
+      for (let total = -1; total < offsets[0] + offsets[1];) {
+        total = offsets[0] + offsets[1];
+        const { msgs } = await ask({ type: "poll", offsets });
+        assert.ok(JSON.stringify(msgs).length < 4 * MB);
+        for (const [key, page] of Object.entries(msgs as object)) {
+          offsets[key] += page.length;
+        }
+      }
+      return offsets[0] + offsets[1];
+    },
+  },
+  "txn": { program: txn, ...transactions },
+  "list_append": { program: listAppend, ...transactions },
+  "list_append, read committed": {
+    program: listAppend,
+    args: ["--consistency", "read-committed"],
+    ...transactions,
+  },
+  "g_set": {
+    program: gSet,
+    args: ["--gossip-interval", "2000"],
+    write: (element) => ({ type: "add", element }),
+    count: lengthOf("value"),
+  },
+  "lin_kv": {
+    program: linKv,
+    write: (value, key) => ({ type: "write", key, value }),
+    count: async (ask, keys) =>
+      (await Promise.all(keys.map((key) => ask({ type: "read", key })))).length,
+  },
+};
+
+function assertBounded({ sent }: Cluster): void {
+  for (const { body, line } of sent) {
+    // A slot's compare-and-set holds its value twice.
+    const limit = body.type === "cas" ? 8 * MB : 4 * MB;
+    assert.ok(line.length < limit, `${body.type} has ${line.length} bytes.`);
+  }
+}
+
+/** Starts two nodes, and returns a function that sends a request to one. */
+async function start({ program, args }: Subject) {
+  const cluster = new Cluster(program, { nodes: 2, latency: 5, args });
+  await cluster.pass(2000);
+  const askAt = (id: string): Ask => async (body) => {
+    const { replies } = cluster.submit(id, body);
+    while (replies.length === 0 && cluster.now() < 60_000) {
+      await cluster.pass(10);
+    }
+    return replies[0];
+  };
+  return { cluster, askAt };
+}
+
+for (const [name, subject] of Object.entries(SUBJECTS)) {
+  Deno.test(`large values: ${name} spreads a burst in bounded messages`, async () => {
+    const { cluster } = await start(subject);
+    const requests = VALUES.map((value, key) =>
+      cluster.submit("n1", subject.write(value, key))
+    );
+    await cluster.pass(2600);
+    for (const { replies } of requests) assert.match(replies[0].type, /_ok$/);
+    // Concurrent reads wait together, so that they share a batch.
+    let waiting: Promise<void> | undefined;
+    const ask: Ask = async (body) => {
+      const { replies } = cluster.submit("n0", body);
+      await (waiting ??= cluster.pass(100).then(() => waiting = undefined));
+      assert.match(replies[0].type, /_ok$/);
+      return replies[0];
+    };
+    assert.equal(await subject.count(ask, [...VALUES.keys()]), VALUES.length);
+    assertBounded(cluster);
+  });
+}
+
+const NOT_FOUND = { type: "error", code: 20 };
+const OVERSIZED = "x".repeat(32 * MB);
+
+for (
+  const name of ["broadcast", "kafka", "txn", "list_append", "g_set", "lin_kv"]
+) {
+  Deno.test(`large values: ${name} refuses more than 32 MB at once`, async () => {
+    const { node, sent, receive } = harness({ init: false });
+    node.start(SUBJECTS[name].program);
+    receive("c0", { type: "init", node_id: "n0", node_ids: ["n0"] });
+    // Answer the requests with which a node starts, as an empty store would.
+    for (let i = 0; i < 10; i++) {
+      for (const { dest, body: { type, msg_id } } of sent.splice(0)) {
+        const reply = type === "ts" ? { type: "ts_ok", ts: 0 } : NOT_FOUND;
+        receive(dest, { ...reply, in_reply_to: msg_id });
+      }
+      await continuations();
+    }
+    receive("c1", { ...SUBJECTS[name].write(OVERSIZED, 0), msg_id: 1 });
+    await continuations();
+    assert.deepEqual(sent.map(({ dest, body }) => [dest, body.code]), [[
+      "c1",
+      12,
+    ]]);
+  });
+}
+
+for (const name of ["broadcast", "txn"]) {
+  Deno.test(`large values: a restarted node of ${name} gets them back in bounded messages`, async () => {
+    const subject = SUBJECTS[name];
+    const { cluster, askAt } = await start(subject);
+    // Small values make the gap large enough for a bulk transfer.
+    const small = Array.from({ length: 150 }, (_, i) => `${i}`);
+    const values = [...VALUES, ...small];
+    values.forEach((value, key) =>
+      cluster.submit("n0", subject.write(value, key))
+    );
+    await cluster.pass(300);
+    cluster.start("n1");
+    await cluster.pass(1000);
+    const count = await subject.count(askAt("n1"), [...values.keys()]);
+    assert.equal(count, values.length);
+    assertBounded(cluster);
+  });
+}
+
+Deno.test("large values: a transaction that is split over deltas becomes visible as a whole", async () => {
+  const { cluster, askAt } = await start(SUBJECTS.txn);
+  const count = () => transactions.count(askAt("n1"), [...VALUES.keys()]);
+  cluster.isLost = (_src, _dest, { type, total }) =>
+    type === "delta" && total === undefined;
+  const writes = VALUES.map((value, key) => ["w", key, value]);
+  await cluster.request("n0", { type: "txn", txn: writes });
+  await cluster.pass(100);
+  assert.ok(cluster.sent.some(({ body }) => body.total !== undefined));
+  assert.equal(await count(), 0);
+  cluster.isLost = undefined;
+  await cluster.pass(2500);
+  assert.equal(await count(), VALUES.length);
+});
+
+Deno.test("large values: txn sends a whole delta to a release that would merge a part", async () => {
+  const { cluster } = await start(SUBJECTS.txn);
+  cluster.kill("n1");
+  const writes = VALUES.map((value, key) => ["w", key, value]);
+  await cluster.request("n0", { type: "txn", txn: writes });
+  const poll = { type: "poll", to: "", serial: 1, received: 0, gap: 0 };
+  cluster.send("n1", "n0", { ...poll, from: "n1.old" });
+  await cluster.pass(10);
+  const delta = cluster.sent.find(({ body }) => body.to === "n1.old")?.body;
+  assert.equal((delta?.writes as unknown[]).length, VALUES.length);
+});
+
+Deno.test("large values: kafka resumes a log whose segment is too large to store", async () => {
+  const cluster = new Cluster(kafka, { nodes: 1 });
+  await cluster.ready();
+  // Older releases stopped here if it could not write the first segment.
+  for (let slot = 0; slot < 256; slot++) {
+    const msg = slot < 3 ? VALUES[slot] : slot;
+    const value = ["old", [["n0/0", slot + 1, [["k", msg]]]]];
+    cluster.submit("lin-kv", { type: "write", key: `kafka/${slot}`, value });
+  }
+  for (const offset of [256, 257]) {
+    await cluster.restart(["n0"]);
+    const reply = await cluster.request("n0", {
+      type: "send",
+      key: "k",
+      msg: 0,
+    });
+    assert.equal(reply.offset, offset);
+  }
+  const segment = async (index: number): Promise<unknown> =>
+    (await cluster.request("lin-kv", {
+      type: "read",
+      key: `kafka/segment/${index}`,
+    })).value;
+  assert.equal(await segment(0), null);
+  assert.ok(Array.isArray(await segment(1)));
+  assertBounded(cluster);
+});
