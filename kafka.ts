@@ -69,6 +69,8 @@ import {
  */
 type Command = [key: string, message: unknown] | Record<string, number>;
 
+type Entry = [offset: number, message: unknown];
+
 const offsetsByKey = record(natural);
 const send = tuple<[string, unknown]>(string, json);
 const command = either<Command, Command>(send, offsetsByKey);
@@ -124,9 +126,12 @@ export default function kafka(node: Node): void {
         const messages = logs.get(key)?.slice(from, from + POLL_SIZE);
         if (messages === undefined) return [];
         const [page = []] = inBatches(messages);
-        return [[key, page.map((msg, i) => [from + i, msg])]];
+        const entries: Entry[] = page.map((msg, i) => [from + i, msg]);
+        return [[key, entries] as const];
       });
-      // If the messages are large, the rest must wait for the next poll.
+      // If the messages are large, the rest must wait for the next poll. Empty
+      // pages come last, or one of them could be the whole reply.
+      pages.sort(([, a], [, b]) => Number(!a.length) - Number(!b.length));
       const [msgs = []] = inBatches(pages);
       return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
     },

@@ -225,3 +225,13 @@ Deno.test("large values: kafka resumes a log whose segment is too large to store
   assert.ok(Array.isArray(await segment(1)));
   assertBounded(cluster);
 });
+
+Deno.test("large values: a key without new messages does not hide a large one from a poll", async () => {
+  const cluster = new Cluster(kafka, { nodes: 1 });
+  await cluster.ready();
+  await cluster.request("n0", { type: "send", key: "a", msg: 1 });
+  await cluster.request("n0", { type: "send", key: "b", msg: VALUES.join() });
+  const poll = { type: "poll", offsets: { a: 1, b: 0 } };
+  const { msgs } = await cluster.request("n0", poll);
+  assert.equal((msgs as { b: unknown[] }).b.length, 1);
+});

@@ -7,9 +7,11 @@
 /** The smallest and the initial number of requests in flight. */
 const MIN_SIZE = 4;
 const INITIAL_SIZE = 16;
-/** The size up to which a window that is not full grows, and its step. */
-const BURST_SIZE = 288;
+/** The largest window that a node gets before it has used one of that size. */
+const MAX_BURST = 288;
+/** The growth with a reply to a single request, and the most with several. */
 const BURST_STEP = 32;
+const BURST_FACTOR = 18;
 /** How long a request may wait in the store's queue, in ms. */
 const QUEUE_DELAY = 400;
 /** The longest round trip that is ever timely, in ms. Clients wait 5000. */
@@ -32,14 +34,15 @@ export class RequestWindow {
   #started = 0;
   /** The mean round trip of requests that had few others ahead of them, in ms. */
   #unloadedDelay: number | undefined;
+  /** The latest round trip of a request that had none ahead of it, in ms. */
+  #loneDelay = 0;
 
   get isFull(): boolean {
     return this.#inFlight >= this.#size;
   }
 
-  /** Whether a request that is sent now measures the store without our load. */
-  get isUnloaded(): boolean {
-    return this.#inFlight <= MIN_SIZE;
+  get inFlight(): number {
+    return this.#inFlight;
   }
 
   /**
@@ -54,28 +57,42 @@ export class RequestWindow {
   leave(): void {
     this.#inFlight--;
     this.#startWaiting();
+    // The store may be slower or busier by the time of the next burst.
+    if (this.#inFlight === 0) this.#size = Math.min(this.#size, MAX_BURST);
   }
 
   /**
    * Adapts the limit to the round trip of one attempt.
    *
-   * @param wasUnloaded the value of {@linkcode isUnloaded} when it was sent
+   * @param load the number of requests that were in flight when it was sent
    */
-  onReply(ms: number, wasUnloaded: boolean): void {
+  onReply(ms: number, load: number): void {
     // A pause or a clock jump can distort a measurement without limit.
     const sample = Math.min(ms, MAX_TIMELY);
-    this.#unloadedDelay ??= sample;
-    if (wasUnloaded) this.#unloadedDelay += (sample - this.#unloadedDelay) / 4;
+    const usual = this.#unloadedDelay ?? sample;
+    const weight = load <= MIN_SIZE ? 1 / 4 : 0;
+    this.#unloadedDelay = usual + weight * (sample - usual);
+    if (load === 1) this.#loneDelay = ms;
     // The factor allows for a latency that varies.
-    const timely = 1.5 * this.#unloadedDelay + QUEUE_DELAY;
-    if (ms > Math.min(timely, MAX_TIMELY)) {
+    if (ms > Math.min(1.5 * usual + QUEUE_DELAY, MAX_TIMELY)) {
       this.#size = Math.max(this.#size - 1, MIN_SIZE);
     } else if (this.#started < this.#waiting.length) {
       this.#size++;
-    } else if (this.#size < BURST_SIZE) {
-      // A node that has always been served quickly can send a burst at once.
-      this.#size = Math.min(this.#size + BURST_STEP, BURST_SIZE);
+    } else {
+      const burst = Math.min(this.#burstAfter(ms, load), MAX_BURST);
+      this.#size = Math.max(this.#size, burst);
     }
+  }
+
+  /**
+   * Returns the burst that a timely reply justifies while no request waits.
+   * Doubling with each round trip would be too slow on a slow network.
+   */
+  #burstAfter(ms: number, load: number): number {
+    if (load === 1) return this.#size + BURST_STEP;
+    // If this load was hardly queued, a multiple of it will be timely too.
+    const queued = Math.max(ms - this.#loneDelay, 0);
+    return Math.floor(load * Math.min(QUEUE_DELAY / queued, BURST_FACTOR));
   }
 
   #startWaiting(): void {

@@ -181,13 +181,13 @@ export class Retry {
   ): Attempt {
     const sentAt = this.client.now();
     const attempt = { serial: ++this.#lastSerial, sentAt, hasFailed: false };
-    const wasUnloaded = this.window?.isUnloaded ?? true;
+    const load = this.window?.inFlight ?? 0;
     reply.then((value) => {
-      this.#onReply(attempt, wasUnloaded);
+      this.#onReply(attempt, load);
       onEnd(attempt, { value });
     }, (error) => {
       if (isRetryable(error)) return void (attempt.hasFailed = true);
-      if (error instanceof RpcError) this.#onReply(attempt, wasUnloaded);
+      if (error instanceof RpcError) this.#onReply(attempt, load);
       onEnd(attempt, { error });
     });
     return attempt;
@@ -208,12 +208,12 @@ export class Retry {
     return this.#credit > 0 ? EAGER : CAUTIOUS;
   }
 
-  #onReply({ serial, sentAt }: Attempt, wasUnloaded: boolean): void {
+  #onReply({ serial, sentAt }: Attempt, load: number): void {
     const delay = this.#since(sentAt);
     this.#lastReplyAt = this.client.now();
     if (serial > this.#answered.serial) this.#answered = { serial, delay };
     this.#learn(delay);
-    this.window?.onReply(delay, wasUnloaded);
+    this.window?.onReply(delay, load);
   }
 
   /** @param slack the time by which a later attempt may overtake it, in ms */

@@ -71,6 +71,24 @@ Deno.test("flow control: many nodes that start together do not keep a slow store
   assert.ok(time < 2 * 16_000, `${time} ms`);
 });
 
+Deno.test("flow control: earlier replies justify a burst only as far as they measured the store", async () => {
+  /** Returns the number of requests that a burst sends at once. */
+  async function burstAfter(
+    count: number,
+    throughput: number,
+  ): Promise<number> {
+    const { cluster, stores } = await connect({ throughput });
+    await timeOf(cluster, readMany(stores[0], count));
+    cluster.sent.length = 0;
+    readMany(stores[0], 1000);
+    await cluster.pass(1);
+    return requests(cluster);
+  }
+  assert.ok(await burstAfter(20, 100) < 100);
+  assert.equal(await burstAfter(20, 2000), 288);
+  assert.equal(await burstAfter(1000, Infinity), 288);
+});
+
 Deno.test("flow control: a slow network whose latency varies is not mistaken for a queue", async () => {
   const { cluster, stores } = await connect({ latency: 500, reorders: true });
   const time = await timeOf(cluster, readMany(stores[0], 1000));
