@@ -341,8 +341,8 @@ const received = message("received", { by: string, count: natural });
 const MAX_UNITS_PER_MESSAGE = 1000;
 /** The maximum time between retransmissions to a silent peer, in ms. */
 const MAX_GAP = 1000;
-/** The number of transmissions after which a batch takes no more new units. */
-const GROWING_TRANSMISSIONS = 3;
+/** The units in a retransmission. The first message may only be queued. */
+const RESENT_UNITS = 4;
 
 /** The outgoing stream of this node's units to one peer. */
 interface Link {
@@ -353,21 +353,18 @@ interface Link {
 
 /**
  * Creates a link that sends units to a peer in order, one batch at a time. It
- * resends each batch until it is acknowledged, so a lost message delays all
- * later units.
+ * resends the start of a batch until that is acknowledged, so a lost message
+ * delays all later units.
  */
 function linkTo(node: Node, peer: string, interval: number): Link {
   const unacknowledged = new Queue<Unit>();
   let first = 0;
   let isThrottled = false;
-  let batch: Unit[] = [];
   const sender = new SelectiveRepeat<"batch">(node, {
     max: MAX_GAP,
     transmit(_, last) {
-      // A peer that stays silent must not cost more and more.
-      if ((last?.count ?? 0) < GROWING_TRANSMISSIONS) {
-        [batch = []] = inBatches(unacknowledged.peek(MAX_UNITS_PER_MESSAGE));
-      }
+      const count = last ? RESENT_UNITS : MAX_UNITS_PER_MESSAGE;
+      const [batch = []] = inBatches(unacknowledged.peek(count));
       node.send(peer, news({ by: node.incarnation, first, units: batch }));
     },
   });

@@ -7,6 +7,7 @@ import { type Message, message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
 import { type Timer } from "../node/runtime.ts";
 import { natural, type Shape, string } from "../protocol/shapes.ts";
+import { elapsed } from "./elapsed.ts";
 import {
   type Run,
   runsOf,
@@ -21,6 +22,9 @@ import {
  * bulk transfer, because sending them repeatedly would be too expensive.
  */
 const MAX_SMALL_GAP = 100;
+/** The values per second that repairs may send to a peer, and the most at once. */
+const REPAIR_RATE = 25;
+const REPAIR_BURST = 400;
 /** The time between retries of a transfer request, in ms. */
 const RETRY_INTERVAL = 250;
 /** The number of unanswered retries after which a transfer is abandoned. */
@@ -67,7 +71,8 @@ export interface AntiEntropyOptions<T> {
  * database maintenance", 1987). The caller decides when to synchronize and with
  * which peer, and must synchronize again if a message may have been lost.
  *
- * If up to 100 values are missing, they are sent on every synchronization.
+ * If up to 100 values are missing, they are sent on every synchronization, but
+ * in the long run only 25 per second.
  * Larger gaps are filled by a bulk transfer, which normally sends the values
  * only once, no matter how often they are requested. The node that lacks the
  * values runs one transfer at a time and repeats a numbered request until it
@@ -117,6 +122,7 @@ export class AntiEntropy<T> {
   /** The transfer in progress, with the timer that repeats its request. */
   #transfer: { peerVector: VersionVector; timer: Timer } | undefined;
   #isReceivingParts = false;
+  readonly #allowances = new Map<string, { tokens: number; at: number }>();
   /** The last transfer that this node has sent to each peer. */
   readonly #served = new Map<string, { incarnation: string; number: number }>();
 
@@ -216,8 +222,30 @@ export class AntiEntropy<T> {
     if (gap > MAX_SMALL_GAP) {
       this.#node.send(peer, offer({ have: this.#known.versions() }));
     } else if (gap > 0) {
-      this.#sendRepair(peer, runs);
+      const limit = this.#spend(peer, gap);
+      this.#sendRepair(
+        peer,
+        limit < gap ? this.#known.missing(peerVector, { limit, among }) : runs,
+      );
     }
+  }
+
+  /**
+   * Takes up to `count` values from a peer's allowance, which is a token bucket.
+   * A peer with a long queue seems to lack everything in that queue, and repairs
+   * without a limit would keep the queue long.
+   */
+  #spend(peer: string, count: number): number {
+    const { tokens, at } = this.#allowances.get(peer) ??
+      { tokens: REPAIR_BURST, at: 0 };
+    const earned = REPAIR_RATE * elapsed(this.#node, at) / 1000;
+    const available = Math.min(tokens + earned, REPAIR_BURST);
+    const spent = Math.min(count, Math.floor(available));
+    this.#allowances.set(peer, {
+      tokens: available - spent,
+      at: this.#node.now(),
+    });
+    return spent;
   }
 
   #startTransfer(peer: string, peerVector: VersionVector): void {

@@ -765,8 +765,10 @@ export class Raft<C, R> {
       if (isGone && this.#commit >= this.#log.changedAt) {
         this.#followers.delete(id);
       } else if (++follower.rest >= HEARTBEAT) {
-        if (follower.flow === "probe-sent") follower.flow = "probe-due";
-        this.#send(id, follower);
+        // The probe may only be queued, so it is repeated without its entries.
+        const isRepeat = follower.flow === "probe-sent";
+        if (isRepeat) follower.flow = "probe-due";
+        this.#send(id, follower, isRepeat ? 0 : MAX_ENTRIES);
       }
     }
   }
@@ -990,7 +992,7 @@ export class Raft<C, R> {
     this.#answerReads();
   }
 
-  #send(id: string, follower: Follower): void {
+  #send(id: string, follower: Follower, maxEntries = MAX_ENTRIES): void {
     if (follower.flow === "probe-sent") return;
     if (follower.flow === "probe-due") follower.flow = "probe-sent";
     follower.rest = 0;
@@ -1006,7 +1008,7 @@ export class Raft<C, R> {
       return this.#node.send(id, install({ term, round, snapshot }));
     }
     const prev: Position = [before, prevTerm ?? 0];
-    const [entries = []] = inBatches(log.from(follower.next, MAX_ENTRIES));
+    const [entries = []] = inBatches(log.from(follower.next, maxEntries));
     this.#node.send(
       id,
       this.#append({ term, round, prev, entries, commit: this.#commit }),
@@ -1044,9 +1046,10 @@ export class Raft<C, R> {
       [follower.match, follower.matchedIn] = [match, this.#round];
     }
     follower.next = Math.max(follower.next, match + 1);
+    const mayLack = isProbed(follower) ? 0 : MAX_ENTRIES;
     follower.flow = "pipelining";
     const lacks = this.#log.last[0] - match;
-    if (lacks > MAX_ENTRIES && follower.next === match + 1) {
+    if (lacks > mayLack && follower.next === match + 1) {
       this.#send(id, follower); // Let the follower catch up.
     }
     this.#advance();

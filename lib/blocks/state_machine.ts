@@ -5,6 +5,7 @@
  * @module
  */
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { elapsed } from "./elapsed.ts";
 import { groupCommit } from "./groups.ts";
 import { Helping } from "./helping.ts";
 import { IdleReports } from "./idle_reports.ts";
@@ -54,6 +55,8 @@ const HELP_DELAY = 20;
  * The maximum number of other writers' slots to report along with a new slot.
  */
 const MAX_RELAYED = 256;
+/** The time after which busy peers have read such slots themselves, in ms. */
+const MAX_RELAY_AGE = 5000;
 /**
  * The size of the range of batch numbers that is reserved for each incarnation.
  */
@@ -195,7 +198,7 @@ export class StateMachine<C, R> {
   readonly #unsent = new Map<string, Slot<C>[]>();
   #sendTimer: Timer | undefined;
   /** Other writers' slots that this node has read since its last report. */
-  readonly #toRelay: Slot<C>[] = [];
+  readonly #toRelay: { slot: Slot<C>; readAt: number }[] = [];
 
   /**
    * Creates a node's copy of the machine. Call this constructor in the function
@@ -402,7 +405,7 @@ export class StateMachine<C, R> {
 
   /** Saves a slot that was read from lin-kv for this node's next report. */
   #relayLater(slot: Slot<C>): void {
-    this.#toRelay.push(slot);
+    this.#toRelay.push({ slot, readAt: this.#node.now() });
     if (this.#toRelay.length > MAX_RELAYED) this.#toRelay.shift();
   }
 
@@ -412,7 +415,9 @@ export class StateMachine<C, R> {
    * from lin-kv, because its side of a partition has missed them too.
    */
   #share(...written: Slot<C>[]): void {
-    const slots = [...this.#toRelay.splice(0), ...written];
+    const relayed = this.#toRelay.splice(0)
+      .filter(({ readAt }) => elapsed(this.#node, readAt) <= MAX_RELAY_AGE);
+    const slots = [...relayed.map(({ slot }) => slot), ...written];
     if (slots.length === 0) return;
     const batches = written.flatMap(([, batches]) => batches);
     for (const peer of this.#node.peers) {

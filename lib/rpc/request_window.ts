@@ -12,6 +12,8 @@ const MAX_BURST = 288;
 /** The growth with a reply to a single request, and the most with several. */
 const BURST_STEP = 32;
 const BURST_FACTOR = 18;
+/** The longest round trip that shows an idle store, in ms. */
+const QUICK = 250;
 /** How long a request may wait in the store's queue, in ms. */
 const QUEUE_DELAY = 400;
 /** The longest round trip that is ever timely, in ms. Clients wait 5000. */
@@ -77,7 +79,8 @@ export class RequestWindow {
     if (ms > Math.min(1.5 * usual + QUEUE_DELAY, MAX_TIMELY)) {
       this.#size = Math.max(this.#size - 1, MIN_SIZE);
     } else if (this.#started < this.#waiting.length) {
-      this.#size++;
+      // The window doubles before its effect shows, so it stops growing early.
+      if (ms <= usual + QUEUE_DELAY / 2) this.#size++;
     } else {
       const burst = Math.min(this.#burstAfter(ms, load), MAX_BURST);
       this.#size = Math.max(this.#size, burst);
@@ -89,9 +92,9 @@ export class RequestWindow {
    * Doubling with each round trip would be too slow on a slow network.
    */
   #burstAfter(ms: number, load: number): number {
-    if (load === 1) return this.#size + BURST_STEP;
+    if (load === 1) return this.#size + (ms <= QUICK ? BURST_STEP : 0);
     // If this load was hardly queued, a multiple of it will be timely too.
-    const queued = Math.max(ms - this.#loneDelay, 0);
+    const queued = Math.max(ms - Math.min(this.#loneDelay, QUICK), 0);
     return Math.floor(load * Math.min(QUEUE_DELAY / queued, BURST_FACTOR));
   }
 

@@ -147,3 +147,17 @@ Deno.test("anti-entropy: only a higher number or a new incarnation gets the valu
   assert.equal(await isServed("first", 2), true);
   assert.equal(await isServed("second", 0), true);
 });
+
+Deno.test("anti-entropy: a peer that always seems to lack values gets only 25 per second", async () => {
+  const { cluster, at, received } = await replicas(100, 10);
+  const sentIn = async (seconds: number): Promise<number> => {
+    for (let i = 0; i < 10 * seconds; i++) {
+      at("n0").push("n2", {});
+      await cluster.pass(100);
+    }
+    return received.splice(0).reduce((sum, { count }) => sum + count, 0);
+  };
+  assert.ok(await sentIn(0.4) === 400, "a burst is not limited");
+  const later = await sentIn(20);
+  assert.ok(later >= 490 && later <= 510, `${later} values`);
+});

@@ -307,14 +307,23 @@ Deno.test("raft: a leader probes backward, one message at a time, until the logs
   await server.assertReply("n1", conflict(4, 2), probe(2, "cd"));
   await server.assertSilent("n1", conflict(4, 2));
   await server.assertReply("n1", conflict(2, 2), probe(1, "bcd"));
-  // A heartbeat repeats the probe, but a round does not, even after a timeout.
-  assert.deepEqual((await server.nextMessages()).n1, [probe(1, "bcd")]);
+  // A heartbeat repeats the probe without its entries, which may only be queued.
+  // A round does not repeat it, even after a timeout.
+  assert.deepEqual((await server.nextMessages()).n1, [
+    append({ term: 2, prev: [1, 1] }),
+  ]);
   assert.deepEqual(recipients(await server.propose("e")), ["n2"]);
   assert.deepEqual(recipients(await server.nextMessages()), ["n2"]);
 
-  assert.deepEqual(await server.acknowledge("n1"), {});
+  // Only the repetition has arrived, so the entries were lost.
+  const { n1: [resent] } = await server.acknowledge("n1");
+  assert.deepEqual(resent.entries, [
+    ...entries("bcd"),
+    { term: 2 },
+    ...entries("e", 2),
+  ]);
   const { n1: [resumed] } = await server.propose("f");
-  assert.deepEqual(resumed.entries, entries("ef", 2));
+  assert.deepEqual(resumed.entries, entries("f", 2));
 });
 
 Deno.test("raft: a leader resends a lost message, but no acknowledged entry", async () => {

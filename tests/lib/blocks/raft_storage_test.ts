@@ -385,8 +385,10 @@ Deno.test("raft: a follower that lacks deleted entries gets the snapshot and the
     install({ round: 2, snapshot: snapshotAt([5, 1], "abcd") }),
   );
   assert.deepEqual(Object.keys(await server.propose("e")), ["n1"]);
-  const { n2: [next] } = await server.nextMessages();
-  assert.deepEqual([next.prev, next.entries], [[5, 1], entries("e")]);
+  const { n2: [probe] } = await server.nextMessages();
+  assert.deepEqual([probe.prev, probe.entries], [[5, 1], []]);
+  const { n2: [rest] } = await server.acknowledge("n2");
+  assert.deepEqual([rest.prev, rest.entries], [[5, 1], entries("e")]);
 });
 
 // ---------------------------------------------------------------- damaged logs

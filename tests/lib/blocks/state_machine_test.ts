@@ -252,6 +252,14 @@ Deno.test("state machine: a writer relays the slots that it had to read, once", 
   assert.deepEqual(reportsTo(cluster, "n1"), [[0, 1, 2], [3]]);
 });
 
+Deno.test("state machine: a writer does not relay slots that it read long ago", async () => {
+  const cluster = await startCluster(2);
+  store(cluster, 0, ["n9/0", UNUSED + 1, ["a"]]);
+  await cluster.pass(20_000); // The idle nodes find the slot in lin-kv.
+  await cluster.call("n1", say({ word: "b" }));
+  assert.deepEqual(reportsTo(cluster, "n1"), [[1]]);
+});
+
 Deno.test("state machine: a writer that was far behind relays only the latest slots", async () => {
   const cluster = await startCluster(2);
   cluster.kill("n1");
