@@ -46,6 +46,7 @@ const lostValue = withTraits({
 });
 const repetition = withTraits({ ...SAFETY, isRepetition: true });
 const failedRequests = withTraits({ ...LIVENESS, isSummary: true });
+const overload = withTraits({ ...LIVENESS, isAboutQueues: true });
 const visibleFailure = withTraits({ ...SAFETY, pattern: "aborted-read" });
 
 const staleRead = safety(
@@ -88,7 +89,7 @@ export const anomalyNames = {
     "{value} was lost",
   ),
   "stale": staleRead,
-  "stale-within-ms": staleRead,
+  "stale-within-ms": { ...staleRead, followsQueues: true },
   "stale-added-again": staleRead,
   "missing": lostValue(
     "incomplete final read",
@@ -295,6 +296,21 @@ export const anomalyNames = {
     "late recovery",
     "A node took too long to serve its clients again after the last fault.",
     "A node recovered too late",
+  ),
+  "overload": overload(
+    "lasting overload",
+    "A queue was still long well after the last fault, although the same load causes no queue by itself.",
+    "The cluster stayed overloaded",
+  ),
+  "flood": overload(
+    "flood",
+    "After a fault, messages to a service or a healthy node waited longer than a client does.",
+    "A service or a healthy node was flooded",
+  ),
+  "too-much-load": withTraits({ ...INCONCLUSIVE, isAboutQueues: true })(
+    "too much load",
+    "The capacity or the deadline does not suffice for the load, so a long queue proves nothing about the nodes.",
+    "The load is too high for a verdict",
   ),
   "unreadable": liveness(
     "unreadable data",
@@ -588,7 +604,12 @@ const runKinds = {
     pattern: "ignored-reply",
   },
   "unexpected-reply": { ...PROTOCOL, pattern: "ignored-reply" },
-  "late-reply": { ...PROTOCOL, isSummary: true, followsTimeouts: true },
+  "late-reply": {
+    ...PROTOCOL,
+    isSummary: true,
+    followsTimeouts: true,
+    followsQueues: true,
+  },
   "no-reply": PROTOCOL,
   "error-reply": PROTOCOL,
   "service-error": PROTOCOL,

@@ -19,6 +19,10 @@ export interface Traits {
   readonly needsFinalReads: boolean;
   /** Whether a missing reply suffices for it, although it is not about liveness. */
   readonly followsTimeouts?: true;
+  /** Whether a long queue suffices for it, although every node is correct. */
+  readonly followsQueues?: true;
+  /** Whether it is about the queues of `--capacity`, and not about operations. */
+  readonly isAboutQueues?: true;
   /** Whether it counts requests across a run, so that it cites only examples. */
   readonly isSummary?: true;
   /** Whether a node could not do its work, which can account for any other finding. */
@@ -45,6 +49,10 @@ export interface Traits {
 }
 
 export const SAFETY: Traits = { category: "safety", needsFinalReads: false };
-export const LIVENESS: Traits = { ...SAFETY, category: "liveness" };
+export const LIVENESS: Traits = {
+  ...SAFETY,
+  category: "liveness",
+  followsQueues: true,
+};
 export const PROTOCOL: Traits = { ...SAFETY, category: "protocol" };
 export const INCONCLUSIVE: Traits = { ...SAFETY, category: "inconclusive" };

@@ -16,8 +16,8 @@ import {
 } from "@glomers/flags/command";
 import { fuzzArguments, targets } from "./targets.ts";
 
-const { duration, runs, seed, shard, jobs } = fuzzFlags;
-const commandFlags = { duration, runs, seed, shard, jobs };
+const { duration, runs, seed, shard, jobs, capacity } = fuzzFlags;
+const commandFlags = { duration, runs, seed, shard, jobs, capacity };
 
 /** The command line. */
 export const syntax: Command = {

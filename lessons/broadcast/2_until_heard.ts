@@ -7,7 +7,9 @@ const news = message("news", { value: json }, {});
 
 export default function retryUntilAcknowledged(node: Node): void {
   /** The retry timeout, in ms. Set it with `-- --patience 1000`. */
-  const timeout = node.option("patience", { default: 100, min: 1 });
+  const patience = node.option("patience", { default: 100, min: 1 });
+  /** The factor by which the timeout grows with each retry. */
+  const backoff = node.option("backoff", { default: 1, min: 1 });
   const values = new Set<unknown>();
 
   node.on(news, ({ value }) => {
@@ -16,10 +18,12 @@ export default function retryUntilAcknowledged(node: Node): void {
   });
 
   async function deliver(peer: string, value: unknown): Promise<void> {
+    let timeout = patience;
     let isAcknowledged = false;
     while (!isAcknowledged) {
       isAcknowledged = await node.rpc(peer, news({ value }), { timeout })
         .then(() => true, () => false);
+      timeout *= backoff;
     }
   }
 

@@ -4,6 +4,9 @@ import { type Lesson, stepsIn } from "../lesson.ts";
 const fiveNodes =
   "-w broadcast --node-count 5 --rate 10 --time-limit 10 --latency 20";
 const partitioned = `${fiveNodes} --nemesis partition --nemesis-interval 3`;
+/** Longer partitions, and nodes that handle 100 messages per second. */
+const limited =
+  `${fiveNodes} --nemesis partition --nemesis-interval 5 --capacity 100`;
 /** A run with kills, which may lose a value if all its holders are killed. */
 const killed =
   `${fiveNodes} --nemesis kill --nemesis-interval 3 --allow-loss-on-kill`;
@@ -98,6 +101,20 @@ export const broadcast: Lesson = {
           seed: "restart/1",
           fails: "missing",
         },
+        {
+          trial: "Limit the capacity",
+          title: "The retries overload a node after the partition has healed",
+          flags: limited,
+          seed: "lesson/1",
+          fails: "overload",
+        },
+        {
+          trial: "The same with backoff",
+          title: "Doubling the timeout lets the queues drain",
+          flags: `${limited} -- --backoff 2`,
+          seed: "lesson",
+          valid: 5,
+        },
       ],
     },
     {
@@ -127,6 +144,13 @@ export const broadcast: Lesson = {
           valid: 2,
           above: { msgsPerOp: 12 },
           below: { msgsPerOp: 14, median: 100, max: 101 },
+        },
+        {
+          trial: "Limit the capacity",
+          title: "A returning node gets what it missed without a flood",
+          flags: limited,
+          seed: "lesson",
+          valid: 10,
         },
       ],
     },

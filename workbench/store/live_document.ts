@@ -151,6 +151,7 @@ export class LiveDocument {
       isolation: result.isUnfinished ? undefined : workload.isolation,
       forgiven: excusedLossesIn(workload.details),
       figures: figuresOf(basicFigures(result), options),
+      queues: result.queues,
       settings: settingsOf(options),
       nodes: options.nodeIds,
       concurrency: options.concurrency,

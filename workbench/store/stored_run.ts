@@ -159,6 +159,7 @@ async function readRun(
     notes,
     forgiven: excusedLossesIn(result.workload),
     figures: figuresOf(basicFigures(result), options),
+    queues: result.queues,
     isolation: result.isUnfinished ? undefined : result.workload.isolation,
     settings: settingsOf(options),
     command: context.command,

@@ -7,7 +7,7 @@
  */
 import type { Variables } from "@glomers/analysis";
 import { stringifyJson } from "@glomers/common";
-import { type StateStep } from "@glomers/cluster";
+import { isAboutQueues, type StateStep } from "@glomers/cluster";
 import {
   type SimulatedProgram,
   type Simulation,
@@ -24,7 +24,7 @@ export interface KnownVariables extends Variables {
   readonly fingerprint?: string;
 }
 
-type Run = Pick<Simulation, "valid" | "history" | "net">;
+type Run = Pick<Simulation, "valid" | "history" | "net" | "findings">;
 
 /**
  * Returns the variables of a run, or undefined unless it is a failed run of a
@@ -39,6 +39,8 @@ export async function recordVariables(
   known?: KnownVariables,
 ): Promise<Variables | undefined> {
   if (run.valid !== false || !("withVariables" in program)) return undefined;
+  // The variables say nothing about an overload, and take long to record.
+  if (run.findings.slice(0, 1).some(isAboutQueues)) return undefined;
   if (known && (known.note || known.fingerprint === fingerprint(run))) {
     return known;
   }

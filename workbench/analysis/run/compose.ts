@@ -62,6 +62,7 @@ export interface RunResults {
   readonly evidence?: readonly Evidence[];
   readonly notes: readonly string[];
   readonly figures: readonly Figure[];
+  readonly queues?: RunDocument["queues"];
   readonly settings: readonly Setting[];
   readonly command?: string;
   readonly date?: string;
@@ -142,6 +143,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     date: results.date,
     settings: results.settings,
     figures: results.figures,
+    ...results.queues && { queues: results.queues },
     duration: Math.max(results.end, last / 1e6),
     nodes,
     services,

@@ -16,6 +16,7 @@ import {
 } from "@glomers/checkers/history";
 import {
   type LogRecord,
+  type QueueSummary,
   type ReplicaRecord,
   type StateStep,
 } from "@glomers/cluster";
@@ -72,6 +73,8 @@ export interface RunDocument {
   readonly replicas?: readonly ReplicaRecord[];
   /** The nodes' variables. Present only for a failed simulated TypeScript run. */
   readonly variables?: Variables;
+  /** The waits in the queues, if the run had `--capacity`. */
+  readonly queues?: QueueSummary;
   /** The faults and the path to the first finding, if the run was shrunk. */
   readonly explanation?: Explanation;
   /** A sentence that says why the run's explanation cannot be shown. */

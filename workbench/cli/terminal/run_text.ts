@@ -16,6 +16,7 @@ import {
   type IsolationTable,
 } from "@glomers/checkers/history";
 import {
+  describeLongestQueue,
   kindsOf,
   notesOf,
   notesToPrint,
@@ -113,6 +114,7 @@ function figureRows(result: TestResult, hasOwnTiming?: boolean): string[] {
     ...row("operations", `${operations}${messages}`),
     ...row("traffic", messages && formatTraffic(result.figures)),
     ...row("faults", faultCounts.join(", ")),
+    ...row("queues", result.queues && describeLongestQueue(result.queues)),
     ...row("checks", describeApplied(result.appliedChecks)),
     ...row("latency", latency),
     ...workloadRows,

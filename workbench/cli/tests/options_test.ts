@@ -52,6 +52,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     nemesis: [],
     nemesisIntervalSeconds: 10,
     availability: undefined,
+    capacity: undefined,
     maxFailed: undefined,
     recoversWithinSeconds: undefined,
     failoverWithinSeconds: undefined,

@@ -57,3 +57,10 @@ export {
 } from "../run/figures/run_figures.ts";
 export { situationsIn } from "../hosts/output/situations.ts";
 export { suggestsWaiting } from "../run/verdict/lateness.ts";
+export { isAboutQueues } from "../run/overload/findings.ts";
+export {
+  catchUpSeconds,
+  describeLongestQueue,
+  MAX_CALM_SHARE,
+  type QueueSummary,
+} from "../run/overload/queues.ts";

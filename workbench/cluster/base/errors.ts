@@ -13,6 +13,9 @@ export class NodeExited extends RunError {
   }
 }
 
+/** A node did not answer a request without which the run cannot go on. */
+export class NotAnswered extends RunError {}
+
 /**
  * A configuration error that would make every run fail, such as an invalid flag
  * for a node.

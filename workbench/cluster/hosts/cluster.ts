@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { type Body, RpcError } from "@glomers/maelstrom";
+import { type Body, ErrorCode, isCode, RpcError } from "@glomers/maelstrom";
+import { NotAnswered } from "../base/errors.ts";
 import { errorTitle } from "@glomers/checkers/run";
 import { type KillKind } from "../disk/kill_kind.ts";
 import {
@@ -140,7 +141,7 @@ export class Cluster {
     const wasPaused = this.#paused.has(id) || this.#pauses.get(id) !== pauses;
     if (result.error && wasPaused) return; // The pause prevented the reply.
     if (result.error) {
-      throw new RunError(
+      throw new (classOf(result.error))(
         `Node ${id} did not answer init with init_ok: ${
           formatError(result.error)
         }` +
@@ -175,7 +176,9 @@ export class Cluster {
       );
       client.close();
       if (error) {
-        throw new RunError(`Setting up node ${id}: ${formatError(error)}`);
+        throw new (classOf(error))(
+          `Setting up node ${id}: ${formatError(error)}`,
+        );
       }
     }));
   }
@@ -331,6 +334,10 @@ export class Cluster {
     await Promise.all([...this.hosts.values()].map((host) => host.stop()));
   }
 }
+
+/** Returns the class of the error with which a failed request ends the run. */
+const classOf = (error: RpcError | MalformedReply): typeof RunError =>
+  isCode(error, ErrorCode.timeout) ? NotAnswered : RunError;
 
 /**
  * Formats an error and includes the name of its error code, because the node's

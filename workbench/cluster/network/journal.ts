@@ -66,6 +66,11 @@ export class Packet {
     return this.#text ??= stringifyJson(this.#body);
   }
 
+  /** @internal The size of that text in UTF-8. */
+  get bytes(): number {
+    return utf8Length(this.text);
+  }
+
   /**
    * The parsed body. All users of the packet share this object, so do not
    * modify it.
@@ -376,3 +381,8 @@ export class LastReceived {
     return `The last message that it received was ${body} from ${packet.src}.`;
   }
 }
+
+const NON_ASCII = /[\u0080-\uffff]/;
+
+const utf8Length = (text: string): number =>
+  NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length;

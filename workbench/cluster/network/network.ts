@@ -13,6 +13,7 @@ import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
 import { ReceiverFlooded, UnknownDestination } from "../base/errors.ts";
 import { BatchReceiver } from "./batch_receiver.ts";
+import { Inbox } from "./inbox.ts";
 import { OrderedLinks } from "./ordered_links.ts";
 import { type Random } from "@glomers/common/random";
 import { type LatencyDistribution } from "../latencies/latency.ts";
@@ -70,6 +71,11 @@ export interface NetworkOptions {
    * With 0, it receives each message on arrival. @default 0
    */
   readonly receiveIntervalMs?: number;
+  /**
+   * The messages per second that each node and service handles. A message counts
+   * once per 100 bytes, and the others wait. @default unlimited
+   */
+  readonly capacity?: number;
 }
 
 /**
@@ -101,6 +107,12 @@ export class Network {
    * fault to that message with {@linkcode injectMessageFault}.
    */
   afterSend: ((packet: Packet) => void) | undefined;
+  /**
+   * The queues of the nodes and services, if their capacity is limited.
+   *
+   * @internal
+   */
+  readonly inboxes: Map<string, Inbox> = new Map();
   readonly #endpoints = new Map<string, Endpoint>();
   /** The disconnected clients, each with a callback for its late messages. */
   readonly #gone = new Map<string, (packet: Packet) => void>();
@@ -164,13 +176,25 @@ export class Network {
         (src) =>
           this.#grudges.size > 0 && this.#isPartitioned(id, src) ||
           this.#cuts.size > 0 && this.isCut(id, src),
-        (packet) => {
+        this.#withinCapacity(id, (packet) => {
           this.journal.add(this.scheduler.now(), "recv", packet);
           receive(packet);
-        },
+        }),
         (packet, why) => this.journal.drop(this.scheduler.now(), packet, why),
       ),
     );
+  }
+
+  /** Puts a queue in front of a node or a service. Only `init` bypasses it. */
+  #withinCapacity(id: string, handle: (packet: Packet) => void): typeof handle {
+    const { scheduler, journal, options: { capacity } } = this;
+    if (capacity === undefined || isClient(id)) return handle;
+    const drop = (packet: Packet): void =>
+      journal.drop(scheduler.now(), packet, "undelivered");
+    const inbox = new Inbox(scheduler, capacity, handle, drop);
+    this.inboxes.set(id, inbox);
+    return (packet) =>
+      this.#shielded.has(packet.src) ? handle(packet) : inbox.add(packet);
   }
 
   /** The mean latency in ms. Client messages have no latency. */
@@ -183,8 +207,9 @@ export class Network {
     return this.options.orderedLinks ?? false;
   }
 
-  /** Loses the messages on the ordered links to a node that has terminated. */
+  /** Loses the queue and the ordered links of a node that has terminated. */
   breakLinksTo(id: string): void {
+    this.inboxes.get(id)?.clear();
     this.#endpoints.get(id)?.breakLinks();
   }
 
@@ -216,6 +241,7 @@ export class Network {
 
   /** Holds back all messages for a node, including those in flight. */
   takeDown(id: string): void {
+    this.inboxes.get(id)?.pause();
     if (this.options.downQueue < Infinity) this.#endpoints.get(id)?.takeDown();
   }
 
@@ -223,6 +249,7 @@ export class Network {
    * Resumes delivery to a node, starting with the messages that were held back.
    */
   bringUp(id: string): void {
+    this.inboxes.get(id)?.resume();
     this.#endpoints.get(id)?.bringUp();
   }
 
@@ -231,6 +258,8 @@ export class Network {
    * were held back wait for {@linkcode releaseBacklog}.
    */
   bringUpAfterRestart(id: string): void {
+    this.inboxes.get(id)?.clear();
+    this.inboxes.get(id)?.resume();
     if (this.options.downQueue === Infinity) return;
     this.#endpoints.get(id)?.setBacklogAside();
     this.#endpoints.get(id)?.bringUp();

@@ -352,6 +352,28 @@ export const OPTION_TABLE = {
       defaultText: "10",
     })),
   }),
+  capacity: option({
+    name: "capacity",
+    role: "check",
+    group: "Checks",
+    needsVirtualTime: true,
+    excludes: { "schedule": "each step of a schedule delivers one message" },
+    flag: optional(number("positive", {
+      value: "N",
+      help: "let each node and service handle only N messages per second, " +
+        "counting a message once per 100 bytes, and fail if a fault leaves an overload",
+      see: "[capacity](#capacity)",
+      default: 1000,
+      defaultText: "unlimited",
+    })),
+    fuzz: {
+      isRandomOnly: true,
+      isOccasional: true,
+      help:
+        "look for retry storms and floods, in runs in which each node and " +
+        "service handles only N messages per second",
+    },
+  }),
   failoverWithinSeconds: option({
     name: "failover-within",
     role: "check",

@@ -36,6 +36,8 @@ import { FaultInjector } from "./fault_injector.ts";
 import { load, type LoadProgress, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 import { recordedVictim } from "../nemeses/recorded_victim.ts";
+import { QueueWatch } from "./overload/queue_watch.ts";
+import { type QueueRecord } from "./overload/queues.ts";
 import { startTimes } from "./timing.ts";
 
 /** Everything that was recorded during a run, before it is checked. */
@@ -47,6 +49,8 @@ export interface RunRecord extends RunSize {
   readonly faultKinds: readonly string[];
   readonly journal: Journal;
   readonly meter?: Meter;
+  /** The queues, if the run has `--capacity`. */
+  readonly queues?: QueueRecord;
   readonly spec: WorkloadSpec;
   readonly knowledge: Knowledge | undefined;
   /** The error that ended the run early, if any. */
@@ -118,6 +122,9 @@ export async function executeRun(
   });
   const parts = assemble(options, world, spec, monitor);
   const { cluster, network, hosts, services, scriptRunner } = parts;
+  const queues = options.capacity === undefined
+    ? undefined
+    : new QueueWatch(network.inboxes, scheduler, options, fail);
 
   const faultRandom = random.fork("nemesis");
   let cycles: readonly FaultCycle[] = [];
@@ -162,7 +169,7 @@ export async function executeRun(
       random: faultRandom,
       faultKinds,
     });
-    await load({ options, world, spec, interpreter, faults }, progress);
+    await load({ options, world, spec, interpreter, faults, queues }, progress);
   };
   let error: RunError | undefined;
   let unheard: string[] = [];
@@ -194,6 +201,7 @@ export async function executeRun(
     history,
     journal: parts.journal,
     meter: world.meter,
+    queues: queues?.record(),
     spec,
     knowledge: parts.knowledge,
     error,

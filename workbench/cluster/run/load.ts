@@ -20,6 +20,7 @@ import {
   recoveryTest,
 } from "./recovery_load.ts";
 import { recheckData } from "./recheck.ts";
+import { type QueueWatch } from "./overload/queue_watch.ts";
 import { type RunEnvironment } from "./environment.ts";
 
 /** The longest time for a round of final operations, in ms. */
@@ -57,6 +58,7 @@ interface ReadyRun {
   readonly spec: WorkloadSpec;
   readonly interpreter: Interpreter;
   readonly faults: FaultInjector;
+  readonly queues?: QueueWatch;
 }
 
 /**
@@ -89,6 +91,8 @@ export async function load(
     await sleep(scheduler, durationMs);
   }
   faults.end();
+  run.queues?.endLoad();
+  if (run.queues && !spec.finalGenerator) await run.queues.drain();
 
   let unanswered: readonly Invocation[] | undefined;
   if (spec.finalGenerator) {
@@ -164,13 +168,15 @@ function runRandomOperations(
 
 /** Lets the nodes recover, and then runs the workload's final operations. */
 async function runFinalPhase(
-  { options, world: { scheduler, meter }, spec, interpreter, faults }: ReadyRun,
+  { options, world, spec, interpreter, faults, queues }: ReadyRun,
   generator: Generator,
 ): Promise<void> {
+  const { scheduler, meter } = world;
   const wait = convergenceSeconds(options);
   const endIdle = meter?.beginIdle(scheduler.now(), wait);
   await sleep(scheduler, wait * 1000);
   endIdle?.();
+  if (queues) await queues.drain();
   faults.closeAfterRecovery();
   const pace = {
     gap: spec.finalGap ?? (() => 1),

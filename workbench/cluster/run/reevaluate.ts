@@ -15,6 +15,7 @@ import {
   worst,
 } from "@glomers/checkers/history";
 import { type RunOptions } from "../options/run_options.ts";
+import { isAboutQueues, withOverload } from "./overload/findings.ts";
 import { INVARIANT, type TestResult } from "./test_result.ts";
 import { survivesAbort, wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";
@@ -50,8 +51,21 @@ export function reevaluateRun(
 ): TestResult {
   const { result } = run;
   const again = repeatChecks(run, history, checked, neverOk);
+  // The stored files cannot repeat the runs that judged an overload.
+  const overload = findingsOf(result).find(isAboutQueues);
+  if (overload !== undefined) {
+    return hasOtherChecks
+      ? withOverload(again, overload, {
+        hasFinalReads: history.some(({ final }) => final),
+      })
+      : keptVerdict(result);
+  }
   const isAsStrict = worst([result.valid, again.valid]) === again.valid;
   if (hasOtherChecks || isAsStrict && !hasExcusedLosses(result)) return again;
+  return keptVerdict(result);
+}
+
+function keptVerdict(result: TestResult): TestResult {
   const notes = [...new Set([...result.notes, KEPT_VERDICT])];
   return { ...result, ...reported(findingsOf(result)), notes };
 }

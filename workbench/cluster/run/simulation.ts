@@ -17,6 +17,8 @@ import { VirtualScheduler } from "../clock/scheduler.ts";
 import { type RunEnvironment } from "./environment.ts";
 import { Meter } from "./figures/meter.ts";
 import { executeRun, type RunRecord } from "./lifecycle.ts";
+import { judgeOverload } from "./overload/judge.ts";
+import { type QueueRecord } from "./overload/queues.ts";
 import { type RunSize } from "./load.ts";
 import { Invariants } from "../state/invariants/invariants.ts";
 import {
@@ -168,6 +170,18 @@ export async function simulateLoaded(
   }
   const { stateNotes = [] } = outcome;
   const hostNotes = outcome.review?.(result, history) ?? [];
+  if (outcome.queues !== undefined) {
+    const twinSettings = unobserved(settings, 1000 * outcome.queues.runEnd);
+    result = await judgeOverload(result, options, outcome, async (twin) => {
+      const { queues } = await runCluster(
+        workload,
+        twin,
+        program,
+        twinSettings,
+      );
+      return queues as QueueRecord;
+    });
+  }
   return {
     ...result,
     notes: [...result.notes, ...hostNotes, ...stateNotes],
@@ -186,6 +200,26 @@ export async function simulateLoaded(
     ...outcome.script && { script: outcome.script },
     ...outcome.adversary && { adversary: outcome.adversary },
     ...outcome.exploration && { exploration: outcome.exploration },
+  };
+}
+
+/**
+ * Returns the settings of a further run, which the caller's observers must not
+ * mistake for the first. Only those that watch for a stuck node remain.
+ *
+ * @param start the time at which the first run ended, in ms
+ */
+function unobserved(
+  settings: SimulationSettings,
+  start: number,
+): SimulationSettings {
+  const { onEvent, onModuleRun, onEnd, betweenEvents, stopsFloods } = settings;
+  return {
+    onEvent: (time) => onEvent?.(start + time, MAX_SHARE),
+    onModuleRun,
+    onEnd,
+    betweenEvents,
+    stopsFloods,
   };
 }
 

@@ -22,6 +22,7 @@ import {
   type Validity,
 } from "@glomers/checkers/history";
 import { type RunFigures } from "./figures/run_figures.ts";
+import { type QueueSummary } from "./overload/queues.ts";
 import { wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";
 
@@ -58,6 +59,8 @@ export interface TestResult extends Exercised {
   readonly latencies: Quantiles;
   /** The figures, which searches and older stored runs omit. */
   readonly figures?: RunFigures;
+  /** The queues, if the run has `--capacity`. */
+  readonly queues?: QueueSummary;
   /** Operations invoked by clients. */
   readonly operations: number;
   /** The number of faults of each kind, formatted for display. */

@@ -17,6 +17,7 @@ import {
   type Validity,
 } from "@glomers/checkers/history";
 import {
+  addApplied,
   countFaults,
   effectiveFaults,
   isTimeout,
@@ -29,6 +30,7 @@ import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { outageNotes } from "./figures/outage.ts";
 import { figuresOfRun } from "./figures/run_figures.ts";
 import { Interrupted, type RunRecord } from "./lifecycle.ts";
+import { summarizeQueues } from "./overload/queues.ts";
 import { abortDraft, fatalProblem, survivesAbort } from "./verdict/aborted.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall, violationsFirst } from "./verdict/checks.ts";
@@ -100,12 +102,14 @@ export function evaluateRun(
     ),
     ...replies.trailing,
   ]);
-  const appliedChecks = options.convergesWithinSeconds === undefined
-    ? checks.appliedChecks
-    : {
-      ...checks.appliedChecks,
-      "converges-within": Number(spec.finalGenerator !== undefined),
-    };
+  const queues = outcome.queues &&
+    summarizeQueues(outcome.queues.queues, outcome.queues.loadEnd);
+  const appliedChecks = addApplied(
+    addApplied(checks.appliedChecks, queues && { capacity: 1 }),
+    options.convergesWithinSeconds === undefined
+      ? undefined
+      : { "converges-within": Number(spec.finalGenerator !== undefined) },
+  );
   const net = journal.stats(checks.operations);
   const figures = meter && figuresOfRun({ ...checks, net }, history, meter);
   return {
@@ -125,7 +129,14 @@ export function evaluateRun(
     net,
     workload: checks.workload,
     latencies: checks.latencies,
-    ...figures && { figures },
+    ...figures &&
+      {
+        figures: {
+          ...figures,
+          ...queues && { longestQueue: queues.longest.wait },
+        },
+      },
+    ...queues && { queues },
     operations: checks.operations,
     faultCounts,
     ...missingFaults.length > 0 && { missingFaults },

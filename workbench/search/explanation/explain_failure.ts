@@ -12,6 +12,7 @@ import { runOne, type Seeds } from "../seeds.ts";
 import { randomChoicesOf } from "../shrink/explicit_steps.ts";
 import {
   type FailingRun,
+  isOverload,
   showsSameFailure,
   withSteps,
 } from "../shrink/failing_run.ts";
@@ -72,6 +73,10 @@ export async function explainFailure(
 ): Promise<ExplainedFailure> {
   const steps = failure.run.faultScript?.steps ?? [];
   const run = withSteps(failure.run, steps, "id");
+  // An overload consists of too many messages for a path.
+  if (isOverload(failure)) {
+    return { run, verdict: failure.verdict };
+  }
   const full = await record({ run, want: "events" });
   const partial = full
     ? undefined

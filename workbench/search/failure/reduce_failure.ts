@@ -11,6 +11,7 @@ import {
   explainFailure,
 } from "../explanation/explain_failure.ts";
 import { compareWithExt4 } from "../explanation/compare_with_ext4.ts";
+import { DEFAULT_DEADLINE } from "../fuzz/overload_runs.ts";
 import { hasFixedSettings, type SearchSpace } from "../fuzz/search_space.ts";
 import { type FuzzJob } from "../fuzz/swarm.ts";
 import { runOne, type Seeds } from "../seeds.ts";
@@ -22,11 +23,13 @@ import {
 import { hasRandomNetwork } from "../shrink/explicit_steps.ts";
 import {
   type FailingRun,
+  isOverload,
   operationsOf,
   stepsOf,
   withScript,
 } from "../shrink/failing_run.ts";
 import { defaultShrinkRuns } from "../shrink/default_budget.ts";
+import { reduceOverload } from "../shrink/overload_passes.ts";
 import { needsEveryPart, shrink } from "../shrink/shrink.ts";
 import { Shrinker } from "../shrink/shrinker.ts";
 import { type StopReason } from "../shrink/stop_reason.ts";
@@ -34,6 +37,9 @@ import { counted } from "@glomers/common";
 
 /** The share of the budget that is not kept for verifying and explaining the result. */
 const SHRINKING_SHARE = 0.9;
+
+/** The share of the time for an overload, whose replays take longer to store. */
+const OVERLOAD_SHARE = 0.4;
 
 /** The time for recording variables once the user has asked to stop. */
 const SECONDS_AFTER_SIGNAL = 4;
@@ -147,7 +153,7 @@ export async function reduceFailure(
   const { run, verdict, fuzzed } = found;
   const total = new ShrinkBudget(seeds, runs, { seconds, stopwatch, signal });
   const budget = new ShrinkBudget(total, SHRINKING_SHARE * runs, {
-    seconds: SHRINKING_SHARE * seconds,
+    seconds: (isOverload(found) ? OVERLOAD_SHARE : SHRINKING_SHARE) * seconds,
     stopwatch,
     signal,
     nodeCost,
@@ -158,6 +164,13 @@ export async function reduceFailure(
     (run) => fuzzed === undefined || isWithin(fuzzed.space, run),
     onSmaller,
   );
+  if (isOverload(found)) {
+    const claimed = (fuzzed?.space.base ?? run).recoversWithinSeconds;
+    await reduceOverload(claimed ?? DEFAULT_DEADLINE)(shrinker);
+    const { run: smallest, verdict } = shrinker.smallest;
+    const { runs, stoppedBy } = budget;
+    return { run: smallest, verdict, runs, stoppedBy };
+  }
   const { unscripted: planned, isRepeatable } = await shrink(shrinker);
   const smallest = withExactOperations(shrinker.smallest);
   if (!isRepeatable) {
@@ -224,11 +237,21 @@ export function formatSize(failure: FailingRun): string {
   }`;
 }
 
+const formatLoad = ({ run }: FailingRun): string =>
+  `${
+    counted(run.nodeIds.length, "node")
+  } with ${run.rate} requests per second ` +
+  `for ${run.timeLimitSeconds} s`;
+
 /** Returns a sentence that compares a failure before and after shrinking. */
 export function formatReduction(
   original: FailingRun,
   smallest: FailingRun,
 ): string {
+  if (isOverload(smallest)) {
+    const [from, to] = [original, smallest].map(formatLoad);
+    return from === to ? `The run has ${to}.` : `Shrunk from ${from} to ${to}.`;
+  }
   const [from, to] = [original, smallest].map(formatSize);
   const change = from === to
     ? `The run has ${to}`

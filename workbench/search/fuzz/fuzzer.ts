@@ -9,6 +9,7 @@ import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type SearchSpace } from "./search_space.ts";
 import { drawJob, measuringJob, withRecovery } from "./swarm.ts";
 import { failoverJob } from "./failover_run.ts";
+import { OverloadRuns } from "./overload_runs.ts";
 
 /** A finished run. */
 export interface FuzzResult {
@@ -80,8 +81,10 @@ export async function* fuzz(
     ? TRACED_MEASURING_RUNS
     : MEASURING_RUNS;
   const timeScales: number[] = [];
+  const overloads = new OverloadRuns(space);
   function* jobs(first: number, last: number): Generator<SeedJob> {
     for (let number = first; number <= last && mayStart(number); number++) {
+      if (overloads.needsCalibration(number)) return;
       const seed = `${space.base.seed}/${number}`;
       const position = number - measuringRuns;
       const failover = number % FAILOVER_PERIOD === FIRST_FAILOVER_RUN
@@ -89,7 +92,7 @@ export async function* fuzz(
         : undefined;
       const mustCheckLiveness = number === LIVENESS_RUN;
       yield position > 0
-        ? failover ??
+        ? overloads.job(number) ?? failover ??
           withRecovery(
             space,
             drawJob(space, seed, position, timeScales, { mustCheckLiveness }),
@@ -124,7 +127,13 @@ export async function* fuzz(
   }
   if (number < measuringRuns) return;
   number = Math.max(number, skipTo - 1);
-  for await (const [job, verdict] of perform(number + 1, Infinity)) {
-    yield { number: ++number, job, verdict };
+  for (;;) {
+    for await (const [job, verdict] of perform(number + 1, Infinity)) {
+      yield { number: ++number, job, verdict };
+    }
+    const next = number + 1;
+    if (!overloads.needsCalibration(next) || !mayStart(next)) return;
+    const failed = await overloads.calibrate(next, (job) => runner.run(job));
+    if (failed) yield { number: ++number, job: failed[0], verdict: failed[1] };
   }
 }

@@ -29,6 +29,11 @@ export interface Totals extends Reach {
   livenessRuns: number;
   /** How often each requested check applied in all runs. */
   appliedChecks?: AppliedChecks;
+  /** The longest wait in ms and the highest use of a capacity, with `--capacity`. */
+  queues?: {
+    readonly longest: { readonly id: string; readonly wait: number };
+    readonly steady: { readonly id: string; readonly share: number };
+  };
   operations: number;
   messages: number;
   /** The number of faults of the adversary and of scripts, by kind of step. */

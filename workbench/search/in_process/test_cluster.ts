@@ -18,6 +18,7 @@ installTestGlobals();
 
 const OPTIONS: Readonly<Record<keyof TestClusterOptions, true>> = {
   args: true,
+  capacity: true,
   delivery: true,
   disk: true,
   downQueue: true,

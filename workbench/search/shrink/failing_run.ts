@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isAboutQueues } from "@glomers/cluster";
 import { type FaultStep, justBefore } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Verdict } from "../verdict.ts";
@@ -23,6 +24,10 @@ export function showsSameFailure(original: Verdict, other: Verdict): boolean {
     other.kinds.includes(original.kinds[0]) &&
     other.findings[0]?.type === original.findings[0]?.type;
 }
+
+/** Checks whether a run fails because of its queues. */
+export const isOverload = ({ verdict }: FailingRun): boolean =>
+  verdict.findings.slice(0, 1).some(isAboutQueues);
 
 export const stepsOf = (run: SimulatedRun): readonly FaultStep[] =>
   run.faultScript?.steps ?? [];

@@ -138,11 +138,11 @@ export const removeScript: Pass = async (shrinker) => {
 
 const NODE_COUNTS = [1, 2, 3, 4, 5, 7, 10, 15, 20];
 
-/** Tries smaller clusters, without the steps of the other nodes. */
-export const removeNodes: Pass = async (shrinker) => {
+/** Returns the smaller clusters, without the steps of the other nodes. */
+export function smallerClusters(shrinker: Shrinker): Candidate[] {
   const { nodeIds, concurrency, faultScript } = shrinker.run;
   const clientsPerNode = concurrency / nodeIds.length;
-  const clusters = NODE_COUNTS
+  return NODE_COUNTS
     .filter((n) => minNodeCount(shrinker.run) <= n && n < nodeIds.length)
     .map(numberedNodeIds).map((kept) =>
       shrinker.changed({
@@ -158,8 +158,12 @@ export const removeNodes: Pass = async (shrinker) => {
         },
       })
     );
+}
+
+export const removeNodes: Pass = async (shrinker) => {
+  const clusters = smallerClusters(shrinker);
   // With another seed, a script could fail through a longer fault.
-  if (faultScript && await shrinker.adopt(clusters)) return;
+  if (shrinker.run.faultScript && await shrinker.adopt(clusters)) return;
   for (const cluster of clusters) {
     // Three nodes are the fewest that have a minority, so most bugs fit there.
     const effort = cluster.run.nodeIds.length === 3 ? 1 : 1 / 8;

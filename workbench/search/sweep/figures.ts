@@ -66,6 +66,12 @@ export const FIGURES: readonly Figure[] = [
     read: ({ longestOutage }) => longestOutage?.duration,
   },
   {
+    key: "longest_queue_ms",
+    heading: "longest queue",
+    title: "Longest wait in a queue (ms)",
+    read: ({ longestQueue }) => longestQueue,
+  },
+  {
     key: "bytes_per_op",
     heading: "bytes/op",
     title: "Bytes per operation",

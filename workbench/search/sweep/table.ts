@@ -51,7 +51,8 @@ const LONG_WAIT = 1000;
 
 /**
  * Returns the few figures that a table and a page lead with: the messages, the
- * workload's main latency, and the availability if it suffers in any row.
+ * workload's main latency, the availability if it suffers in any row, and the
+ * queues if they were measured.
  */
 export function leadingFigures(rows: readonly SweepRow[]): Figure[] {
   const hasStable = rows.some(({ figures }) => "stable_median_ms" in figures);
@@ -65,6 +66,7 @@ export function leadingFigures(rows: readonly SweepRow[]): Figure[] {
       ? ["stable_median_ms", "stable_max_ms"]
       : ["latency_median_ms", "latency_p99_ms"],
     ...hasOutage ? ["answered", "longest_outage_ms"] : [],
+    "longest_queue_ms",
   ];
   return figuresIn(rows, true).filter(({ key }) => keys.includes(key));
 }

@@ -9,6 +9,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { pictures } from "../workloads/mod.tsx";
 import { Latency } from "../plots/latency.tsx";
 import { Load } from "../plots/load.tsx";
+import { Queues } from "../plots/queues.tsx";
 import { Rate } from "../plots/rate.tsx";
 import { FindingList } from "../tables/findings.tsx";
 import { MessageTable } from "../tables/messages.tsx";
@@ -140,11 +141,13 @@ function useFirstFrame(): boolean {
   return isPainted;
 }
 
-function tabsOf({ workload, operations, messages, findings }: RunDocument) {
+function tabsOf(run: RunDocument) {
+  const { workload, operations, messages, findings, queues } = run;
   const picture = Object.hasOwn(pictures, workload)
     ? pictures[workload]
     : undefined;
   const tabs: Tab[] = [
+    ...queues ? [{ name: "Queues", Content: Queues }] : [],
     ...picture
       ? [{ name: picture.title, hasOwnSpacing: true, Content: picture.Picture }]
       : [],

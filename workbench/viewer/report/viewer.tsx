@@ -91,7 +91,9 @@ export function Report({ run, host }: {
         run={run}
         view={settled}
         actions={actions}
-        first={isHost || workloadPictureOf(run) === undefined ? 0 : 1}
+        first={isHost || run.queues || workloadPictureOf(run) === undefined
+          ? 0
+          : 1}
       />
     ),
     [run, settled, actions, isHost],

@@ -10,7 +10,7 @@ import { diagnosed } from "@glomers/test-support/runs";
 const expected: Readonly<Record<string, readonly string[]>> = {
   "echo/1_no_answer": ["no-answer"],
   "broadcast/1_tell_all": ["never-repeated", "never-repeated"],
-  "broadcast/2_until_heard": ["forgotten"],
+  "broadcast/2_until_heard": ["forgotten", "overload"],
 };
 
 for (const [name, causes] of Object.entries(expected)) {

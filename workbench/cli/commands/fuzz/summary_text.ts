@@ -10,6 +10,7 @@ import {
   type SearchLevel,
   type Totals,
 } from "@glomers/search/fuzz";
+import { describeLongestQueue } from "@glomers/cluster";
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
 import { reachRows, row } from "../../terminal/summary.ts";
@@ -80,6 +81,7 @@ export function formatTotals(totals: Totals, verbose?: boolean): string[] {
     ),
     ...row("latency", `${formatRange(ranges.latency)} ms`),
     ...row("faults", faults.join(", ") || "none"),
+    ...row("queues", totals.queues && describeLongestQueue(totals.queues)),
     ...row("checks", describeApplied(totals.appliedChecks)),
     ...row(
       "behaviors",

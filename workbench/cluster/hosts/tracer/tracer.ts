@@ -64,7 +64,7 @@ const FOLDER_SYNC_ADVICE = "A power failure reverted a folder entry. After " +
  */
 export class Tracer implements TracedProgram, Disposable {
   readonly #resources = new DisposableStack();
-  readonly #command: SpawnCommand;
+  #command: SpawnCommand;
   readonly #folders: PrivateFolders;
   readonly #provenLoops = new Set<number>();
   readonly #nodes: TracedNode[] = [];
@@ -116,6 +116,12 @@ export class Tracer implements TracedProgram, Disposable {
   }
 
   launcher(world: VirtualWorld): Launcher {
+    // A run with `--capacity` may be followed by twins, which need empty disks.
+    if (this.#nodes.length > 0) {
+      const cwd = mkdtempSync(this.#command.cwd);
+      if (this.run.disk) mkdirSync(join(cwd, DATA_FOLDER));
+      this.#command = { ...this.#command, cwd };
+    }
     return {
       idle: randomIdle(world.run),
       host: (id, runEvents) => {

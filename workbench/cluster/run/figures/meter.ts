@@ -27,7 +27,7 @@ export class Meter {
 
   readonly onMessage: JournalSink = ({ type, packet, time }) => {
     if (type !== "send" || involvesClient(packet)) return;
-    const bytes = utf8Length(packet.text);
+    const bytes = packet.bytes;
     this.bytes += bytes;
     if (time < this.#idle.since) return;
     this.#idle.messages++;
@@ -53,8 +53,3 @@ export class Meter {
     };
   }
 }
-
-const NON_ASCII = /[\u0080-\uffff]/;
-
-const utf8Length = (text: string): number =>
-  NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length;

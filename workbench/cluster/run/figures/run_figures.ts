@@ -49,6 +49,8 @@ export interface RunFigures extends BasicFigures {
    */
   readonly idleTraffic?: TrafficRate;
   readonly longestOutage?: Outage;
+  /** The longest wait in a queue, if the run has `--capacity`. */
+  readonly longestQueue?: number;
 }
 
 interface TimeQuantiles {

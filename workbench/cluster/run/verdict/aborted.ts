@@ -40,7 +40,7 @@ export function fatalProblem(
  * Checks whether a checker's finding applies to an aborted run. Such a run has
  * no final reads, and the values that a node lacks may still be in flight.
  */
-export const survivesAbort = (finding: Draft): boolean =>
+export const survivesAbort = (finding: Pick<Draft, "type">): boolean =>
   !traitsOf(finding).needsFinalReads;
 
 /** Checks whether the findings of a run begin with an error that ended it. */

@@ -1,0 +1,252 @@
+/** Tests the queues of `--capacity`, and that their verdict is fair. */
+import assert from "node:assert/strict";
+import { findingsOf, plain } from "@glomers/checkers/findings";
+import {
+  integer,
+  message,
+  type Node,
+  type Program,
+  string,
+} from "@glomers/maelstrom";
+import { parseRun, wordsFor } from "../api/options.ts";
+import { VirtualScheduler } from "../clock/scheduler.ts";
+import { type FaultStep } from "../api/faults.ts";
+import { Inbox } from "../network/inbox.ts";
+import { Packet } from "../network/journal.ts";
+import { reevaluateRun } from "../run/reevaluate.ts";
+import { simulate } from "../run/run.ts";
+import { type Simulation } from "../run/simulation.ts";
+
+const news = message("news", { value: integer }, {});
+const filler = message("filler", { text: string });
+
+interface Design {
+  /** The factor by which the timeout grows with each retry. */
+  readonly backoff?: number;
+  /** A value that nobody has broadcast, but that every read returns. */
+  readonly invented?: number;
+  readonly extra?: (node: Node) => void;
+}
+
+/** Returns a broadcast node that resends each value until it is acknowledged. */
+const resender =
+  ({ backoff = 1, invented, extra }: Design): Program => (node) => {
+    const values = new Set<unknown>(invented === undefined ? [] : [invented]);
+    node.on(news, ({ value }) => {
+      values.add(value);
+      return { type: "news_ok" };
+    });
+    async function deliver(peer: string, value: number): Promise<void> {
+      for (let timeout = 100;; timeout = Math.min(timeout * backoff, 3000)) {
+        const reply = node.rpc(peer, news({ value }), { timeout });
+        if (await reply.then(() => true, () => false)) return;
+      }
+    }
+    node.on(filler, () => {});
+    node.serve("broadcast", {
+      topology: () => ({ type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages: [...values] }),
+      broadcast({ message }) {
+        values.add(message);
+        for (const peer of node.peers) deliver(peer, message as number);
+        return { type: "broadcast_ok" };
+      },
+    });
+    node.onInit(() => extra?.(node));
+  };
+
+/** Keeps a receiver with a capacity of 100 busy for some seconds. */
+const occupy = (node: Node, id: string, seconds: number): void =>
+  node.send(id, filler({ text: "x".repeat(10_000 * seconds) }));
+
+/** Isolates n0 from 1 s until the time limit. */
+const ISOLATION: FaultStep[] = ["n1", "n2"].map((peer) => ({
+  at: 1000,
+  do: "cut",
+  link: ["n0", peer],
+}));
+
+const FLAGS = "-w broadcast --program x.ts --seed 1 --node-count 3 " +
+  "--time-limit 10 --rate 10 --capacity 100";
+
+const runOf = (flags: string = "", steps: FaultStep[] = ISOLATION) => ({
+  ...parseRun(`${FLAGS} ${flags}`.trim().split(" ")),
+  faultScript: { file: "", steps },
+});
+
+const typesOf = (result: Simulation): string[] =>
+  findingsOf(result).map(({ type }) => type);
+const textOf = (result: Simulation): string =>
+  findingsOf(result)
+    .flatMap((
+      { headline, cause, remarks = [] },
+    ) => [headline, cause?.text ?? [], ...remarks])
+    .map(plain).join(" ");
+
+Deno.test("capacity: a message counts once per 100 bytes, and a pause stops the work", async () => {
+  const clock = new VirtualScheduler();
+  const handled: number[] = [];
+  const dropped: Packet[] = [];
+  const inbox = new Inbox(
+    clock,
+    10,
+    () => handled.push(clock.now()),
+    (packet) => dropped.push(packet),
+  );
+  const add = (bytes: number): void => {
+    const body = { type: "x".repeat(bytes - '{"type":""}'.length) };
+    inbox.add(new Packet(0, "n1", "n0", body, undefined));
+  };
+  for (const bytes of [20, 100, 250, 100, 100]) add(bytes);
+  clock.after(460, () => inbox.pause());
+  clock.after(1000, () => inbox.resume());
+  clock.after(1150, () => inbox.clear());
+  await clock.run(new Promise<void>((done) => clock.after(5000, done)));
+  assert.deepEqual([handled, dropped.length], [[100, 200, 450, 1100], 1]);
+  const [{ count, copies }] = inbox.seconds[0]!.arrivals.values().drop(1);
+  assert.deepEqual({ count, copies }, { count: 3, copies: 2 });
+});
+
+Deno.test("capacity: a retry storm is explained once, and backoff ends it", async () => {
+  const storm = await simulate(runOf(), resender({}));
+  assert.deepEqual([storm.valid, typesOf(storm)], [false, ["overload"]]);
+  assert.match(
+    textOf(storm),
+    /to n0 waited .* from 1\d s .* `news` messages from n1 and n2, .* 9\d% were copies/,
+  );
+  const calm = await simulate(runOf(), resender({ backoff: 2 }));
+  assert.equal(calm.valid, true);
+  assert.ok(calm.queues!.longest.wait < 1000);
+});
+
+Deno.test("capacity: without the flag, nothing is queued or judged", async () => {
+  const run = { ...runOf(), capacity: undefined };
+  const result = await simulate(run, resender({}));
+  assert.deepEqual([result.valid, result.queues], [true, undefined]);
+});
+
+Deno.test("capacity: a wrong answer is reported before the overload", async () => {
+  const result = await simulate(runOf(), resender({ invented: -7 }));
+  assert.deepEqual(typesOf(result), ["phantom", "overload"]);
+  const busy = await simulate(runOf("--rate 200"), resender({ invented: -7 }));
+  assert.deepEqual([busy.valid, typesOf(busy)[0]], [false, "phantom"]);
+});
+
+Deno.test("capacity: a burst at a healthy node is a flood only if a fault caused it", async () => {
+  const steps: FaultStep[] = [{ at: 5000, do: "kill", node: "n0" }];
+  /** Returns a node that sends a burst at the given starts of n0. */
+  const burstsAt = (isBursting: (isRestart: boolean) => boolean): Program => {
+    let firstStart: number | undefined;
+    return resender({
+      backoff: 2,
+      extra(node) {
+        if (node.id !== "n0") return;
+        firstStart ??= node.now();
+        if (isBursting(node.now() > firstStart + 1000)) occupy(node, "n1", 6);
+      },
+    });
+  };
+  const run = runOf("--allow-loss-on-kill --converges-within 30", steps);
+  const afterRestart = await simulate(run, burstsAt((isRestart) => isRestart));
+  assert.ok(typesOf(afterRestart).includes("flood"));
+  assert.match(textOf(afterRestart), /flooded n1.*`filler` message from n0/);
+  const atEveryStart = await simulate(run, burstsAt(() => true));
+  assert.ok(!typesOf(atEveryStart).includes("flood"));
+});
+
+Deno.test("capacity: an Unknown verdict names the traffic that is too much", async () => {
+  const cases: [string, Design, RegExp][] = [
+    ["--rate 200", {}, /Lower `--rate`/],
+    [
+      "",
+      { extra: (node) => occupy(node, "n1", 3) },
+      /starting nodes send less/,
+    ],
+    [
+      "",
+      { extra: (node) => node.every(1000, () => occupy(node, "n1", 0.4)) },
+      /idle nodes send less/,
+    ],
+  ];
+  for (const [flags, design, advice] of cases) {
+    const result = await simulate(runOf(flags), resender(design));
+    assert.deepEqual(
+      [result.valid, typesOf(result)],
+      ["unknown", ["too-much-load"]],
+      textOf(result),
+    );
+    assert.match(textOf(result), advice);
+    assert.equal(/--rate/.test(textOf(result)), flags !== "");
+  }
+});
+
+Deno.test("capacity: a deadline that is too short gets no verdict, but a longer one", async () => {
+  const load = "--time-limit 15 --rate 30 --concurrency 8n";
+  const short = await simulate(
+    runOf(`${load} --recovers-within 1`),
+    resender({}),
+  );
+  assert.equal(short.valid, "unknown");
+  const [, advice] = textOf(short).match(/`(--recovers-within \d+)`/) ?? [];
+  const longer = await simulate(runOf(`${load} ${advice}`), resender({}));
+  assert.deepEqual(typesOf(longer), ["overload"]);
+});
+
+Deno.test("capacity: a value that is merely queued is not lost, but a dropped one is", async () => {
+  const sendsOnce = (node: Node): void => {
+    const values: unknown[] = [];
+    node.on(news, ({ value }) => {
+      values.push(value);
+      return { type: "news_ok" };
+    });
+    node.on(filler, () => {});
+    node.serve("broadcast", {
+      topology: () => ({ type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages: values }),
+      broadcast({ message }) {
+        values.push(message);
+        for (const peer of node.peers) {
+          node.rpc(peer, news({ value: message as number }), { timeout: 9000 })
+            .then(() => true, () => false);
+        }
+        return { type: "broadcast_ok" };
+      },
+    });
+    node.onInit(() => {
+      if (node.id === "n0") node.after(9000, () => occupy(node, "n1", 4));
+    });
+  };
+  const flags = "--converges-within 1 --concurrency 8n";
+  const queued = await simulate(runOf(flags, []), sendsOnce);
+  assert.deepEqual([queued.valid, typesOf(queued)], [true, []]);
+  const dropped = await simulate(runOf(flags), sendsOnce);
+  assert.deepEqual([dropped.valid, typesOf(dropped)[0]], [false, "lost"]);
+});
+
+Deno.test("capacity: a stored run keeps its verdict, which its history cannot show", async () => {
+  for (const flags of ["", "--rate 200"]) {
+    const options = runOf(flags);
+    const result = await simulate(options, resender({}));
+    for (const hasOtherChecks of [false, true]) {
+      const again = reevaluateRun(
+        { options, result },
+        result.history,
+        { valid: true },
+        { hasOtherChecks },
+      );
+      assert.equal(again.valid, result.valid);
+      assert.deepEqual(again.findings.map(({ type }) => type), typesOf(result));
+    }
+  }
+});
+
+Deno.test("capacity: a replay keeps the flag, which must be positive", () => {
+  const words = FLAGS.split(" ");
+  assert.equal(parseRun(wordsFor(parseRun(words))).capacity, 100);
+  for (const value of ["0", "-5", "many"]) {
+    assert.throws(
+      () => parseRun([...words.slice(0, -2), `--capacity=${value}`]),
+      /--capacity/,
+    );
+  }
+});
