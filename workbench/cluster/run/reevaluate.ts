@@ -51,18 +51,14 @@ export function reevaluateRun(
 ): TestResult {
   const { result } = run;
   const again = repeatChecks(run, history, checked, neverOk);
+  const isAsStrict = worst([result.valid, again.valid]) === again.valid;
+  const isNew = hasOtherChecks || isAsStrict && !hasExcusedLosses(result);
+  const verdict = isNew ? again : keptVerdict(result);
   // The stored files cannot repeat the runs that judged an overload.
   const overload = findingsOf(result).find(isAboutQueues);
-  if (overload !== undefined) {
-    return hasOtherChecks
-      ? withOverload(again, overload, {
-        hasFinalReads: history.some(({ final }) => final),
-      })
-      : keptVerdict(result);
-  }
-  const isAsStrict = worst([result.valid, again.valid]) === again.valid;
-  if (hasOtherChecks || isAsStrict && !hasExcusedLosses(result)) return again;
-  return keptVerdict(result);
+  return overload === undefined ? verdict : withOverload(verdict, overload, {
+    hasFinalReads: history.some(({ final }) => final),
+  });
 }
 
 function keptVerdict(result: TestResult): TestResult {

@@ -14,6 +14,7 @@ import { type FaultStep } from "../api/faults.ts";
 import { Inbox } from "../network/inbox.ts";
 import { Packet } from "../network/journal.ts";
 import { reevaluateRun } from "../run/reevaluate.ts";
+import { kindsOf } from "../run/test_result.ts";
 import { simulate } from "../run/run.ts";
 import { type Simulation } from "../run/simulation.ts";
 
@@ -112,7 +113,7 @@ Deno.test("capacity: a retry storm is explained once, and backoff ends it", asyn
   assert.deepEqual([storm.valid, typesOf(storm)], [false, ["overload"]]);
   assert.match(
     textOf(storm),
-    /to n0 waited .* from 1\d s .* `news` messages from n1 and n2, .* 9\d% were copies/,
+    /queue of n0 .* from 1\d s .* `news` messages from n1 and n2, .* 9\d% were copies.* From 1 s to 10 s, the run had 2 cut links/,
   );
   const calm = await simulate(runOf(), resender({ backoff: 2 }));
   assert.equal(calm.valid, true);
@@ -149,7 +150,10 @@ Deno.test("capacity: a burst at a healthy node is a flood only if a fault caused
   const run = runOf("--allow-loss-on-kill --converges-within 30", steps);
   const afterRestart = await simulate(run, burstsAt((isRestart) => isRestart));
   assert.ok(typesOf(afterRestart).includes("flood"));
-  assert.match(textOf(afterRestart), /flooded n1.*`filler` message from n0/);
+  assert.match(
+    textOf(afterRestart),
+    /flooded n1.*`filler` message from n0.* 1 kill of n0/,
+  );
   const atEveryStart = await simulate(run, burstsAt(() => true));
   assert.ok(!typesOf(atEveryStart).includes("flood"));
 });
@@ -235,6 +239,7 @@ Deno.test("capacity: a stored run keeps its verdict, which its history cannot sh
         { hasOtherChecks },
       );
       assert.equal(again.valid, result.valid);
+      assert.deepEqual(kindsOf(again), typesOf(result));
       assert.deepEqual(again.findings.map(({ type }) => type), typesOf(result));
     }
   }

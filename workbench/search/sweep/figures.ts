@@ -16,7 +16,7 @@ export interface Figure {
   readonly isShare?: boolean;
   /** Whether the terminal shows the figure only with `--verbose`. */
   readonly isDetail?: boolean;
-  read(figures: RunFigures): number | undefined;
+  read(figures: Partial<RunFigures>): number | undefined;
 }
 
 function quantilesOf(name: "stable" | "latency", title: string): Figure[] {

@@ -23,9 +23,17 @@ export interface Cell extends Pick<SweepRow, "program" | "setting"> {
   readonly run: SimulatedRun;
 }
 
-/** Omits failed runs, because a node that loses values can look fast and cheap. */
-const validFigures = (runs: readonly SweepRun[]): RunFigures[] =>
-  runs.flatMap(({ valid, figures }) => valid === true ? figures ?? [] : []);
+/**
+ * Omits failed runs, because a node that loses values can look fast and cheap.
+ * Only their queues count, because the longest ones are why a run fails.
+ */
+const validFigures = (runs: readonly SweepRun[]): Partial<RunFigures>[] =>
+  runs.flatMap(({ valid, figures }): Partial<RunFigures>[] => {
+    if (figures === undefined) return [];
+    const { longestQueue } = figures;
+    if (valid === true) return [figures];
+    return longestQueue === undefined ? [] : [{ longestQueue }];
+  });
 
 /** @param baseline the runs of the program with which this one is compared */
 export function rowOf(

@@ -30,7 +30,10 @@ export const MIN_SAMPLE = 3;
 const CRITICAL_SCORE = 1.96;
 
 /** Returns the values of a figure in ascending order. */
-const sampleOf = (figure: Figure, runs: readonly RunFigures[]): number[] =>
+const sampleOf = (
+  figure: Figure,
+  runs: readonly Partial<RunFigures>[],
+): number[] =>
   runs.flatMap((run) => figure.read(run) ?? []).sort((a, b) => a - b);
 
 /** Returns the median of a sorted sample. */
@@ -39,7 +42,9 @@ export function medianOf(sample: readonly number[]): number {
   return (sample[Math.floor(middle)] + sample[Math.ceil(middle)]) / 2;
 }
 
-export function spreadsOf(runs: readonly RunFigures[]): ByFigure<Spread> {
+export function spreadsOf(
+  runs: readonly Partial<RunFigures>[],
+): ByFigure<Spread> {
   const spreads: Record<string, Spread> = {};
   for (const figure of FIGURES) {
     const sample = sampleOf(figure, runs);
@@ -52,8 +57,8 @@ export function spreadsOf(runs: readonly RunFigures[]): ByFigure<Spread> {
 
 /** Returns undefined if either side has no runs. */
 export function ratiosOf(
-  runs: readonly RunFigures[],
-  baseline: readonly RunFigures[],
+  runs: readonly Partial<RunFigures>[],
+  baseline: readonly Partial<RunFigures>[],
 ): ByFigure<Ratio> | undefined {
   if (runs.length === 0 || baseline.length === 0) return undefined;
   const ratios: Record<string, Ratio> = {};

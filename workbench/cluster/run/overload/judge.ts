@@ -11,7 +11,14 @@ import {
   reported,
 } from "@glomers/checkers/findings";
 import { type History } from "@glomers/checkers/history";
-import { faultPeriods, isDown, unheardBy } from "@glomers/checkers/run";
+import {
+  type FaultPeriod,
+  faultPeriods,
+  isDown,
+  unheardBy,
+  victimsOf,
+} from "@glomers/checkers/run";
+import { countOf } from "@glomers/common";
 import { NotAnswered } from "../../base/errors.ts";
 import { CLIENT_TIMEOUT } from "../../network/rpc_client.ts";
 import { type RunOptions } from "../../options/run_options.ts";
@@ -36,6 +43,8 @@ import {
 /** Runs the same program with other options. */
 type RunTwin = (options: RunOptions) => Promise<QueueRecord>;
 
+const list = new Intl.ListFormat("en-GB");
+
 /** The seconds with a long queue that one chance burst does not explain. */
 const LASTING = 3;
 /** The time limit of a run that shows the traffic without requests, in seconds. */
@@ -44,6 +53,8 @@ const IDLE_RUN = 30;
 /** The faults of a run, taken together. Times are in seconds. */
 interface Outage {
   readonly end: number;
+  /** A sentence that names the faults. */
+  readonly text: string;
   /** The time whose work the nodes may have to redo. */
   readonly missed: number;
   /** The nodes that were down or missed messages, and so have to catch up. */
@@ -68,7 +79,22 @@ function outageOf(history: History, options: RunOptions): Outage | undefined {
       period.only?.includes(id)
     )
   );
-  return { end, missed, victims: new Set(victims) };
+  const text = `From ${Math.round(periods[0].begin.time / 1e9)} s to ${
+    Math.round(end)
+  } s, the run had ${describeFaults(periods)}.`;
+  return { end, text, missed, victims: new Set(victims) };
+}
+
+/** Counts the faults of each kind, and names the nodes that were down. */
+function describeFaults(periods: readonly FaultPeriod[]): string {
+  const groups = Map.groupBy(periods, ({ kind, f }) => kind?.noun ?? f);
+  return list.format([...groups].map(([noun, group]) => {
+    const down = group.flatMap((period) =>
+      victimsOf(period).filter((id) => isDown(id, period))
+    );
+    return countOf(group.length, noun) +
+      (down.length > 0 ? ` of ${list.format([...new Set(down)])}` : "");
+  }));
 }
 
 /** The ways in which a run's queues were too long. */
@@ -177,18 +203,16 @@ export async function judgeOverload(
     use.share,
   );
   const comparison = `Without faults, the same seed ${describeUse(use)}`;
-  const ended = `The faults ${
-    outage.end < record.runEnd ? "ended" : "were to end"
-  } at ${Math.round(outage.end)} s.`;
+  const context = `${outage.text} ${comparison}.`;
   if (lasting && needed <= within) {
     const headline = record.stoppedFor === undefined
       ? `${lasting.id} was still overloaded ${within} s after the last fault`
       : `${lasting.id} got a queue that cannot drain within ${within} s of the last fault`;
-    return conclude("overload", headline, lasting, `${ended} ${comparison}.`);
+    return conclude("overload", headline, lasting, context);
   }
   if (flood) {
     const headline = `A fault elsewhere flooded ${flood.id}`;
-    return conclude("flood", headline, flood, `${comparison}.`);
+    return conclude("flood", headline, flood, context);
   }
   if (needed > within) {
     return conclude(

@@ -152,7 +152,7 @@ export function describeEpisode(
   return [
     wait <= LONG_WAIT
       ? `${id} was still fully busy at ${peakAt} s.`
-      : `Messages to ${id} waited more than a second from ${start} s until ` +
+      : `The queue of ${id} held more than a second of work from ${start} s until ` +
         `${until} s, and up to ${(wait / 1000).toFixed(1)} s.`,
     ratio > 1
       ? `While the queue grew, ${id} was sent ${
@@ -210,5 +210,7 @@ export function describeLongestQueue(
   return `the longest wait was ${
     longest.wait.toLocaleString("en")
   } ms, at ${longest.id}; ` +
-    `${steady.id} needed up to ${percent(steady.share)} of its capacity`;
+    `${steady.id} needed ${
+      percent(steady.share)
+    } of its capacity in its busiest ${WINDOW} s under load`;
 }

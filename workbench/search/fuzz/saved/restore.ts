@@ -142,6 +142,8 @@ function ownChecksOf(
     .filter(({ key }) =>
       saved[key] !== undefined && differ(saved[key], base[key])
     )
+    // The fuzzer itself chose the deadline of an overload.
+    .filter(({ key }) => !saved.capacity || key !== "recoversWithinSeconds")
     .map((row) => describe(row, saved[row.key]));
   const own = Object.entries(saved.own ?? {})
     .filter(([name, value]) => differ(value, base.own[name]))
