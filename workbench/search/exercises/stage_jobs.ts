@@ -176,6 +176,8 @@ function unbatchedJob(stage: Stage, program: string, number: number): SeedJob {
       ...faultPlan,
       kinds: [...faultPlan.kinds, "delay"],
       maxHold: MAX_HOLD,
+      // A stage's few runs were chosen to catch the known wrong answers.
+      pressure: undefined,
     },
   };
 }

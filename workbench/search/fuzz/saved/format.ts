@@ -85,6 +85,7 @@ const plan = {
   variety: share,
   /** Any name, because releases add and remove values. */
   focus: optional(string),
+  pressure: optional(object({ cutsAtRestart: boolean, probeChance: share })),
   pCrash: share,
   maxKills: optional(natural),
   maxHold: optional(amount),

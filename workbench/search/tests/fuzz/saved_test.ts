@@ -190,3 +190,13 @@ Deno.test("a saved failure keeps its wait, unless the search allows a longer one
     [30, 30, 60, undefined],
   );
 });
+
+Deno.test("a saved plan keeps its pressure, and an older one gets none", () => {
+  const pressure = { cutsAtRestart: true, probeChance: 0.3 };
+  const field = `"pressure": ${JSON.stringify(pressure)}, "variety"`;
+  const newer = parseSavedFailure(FILE.replace('"variety"', field), "f.json");
+  const restored = [newer, saved].map((failure) =>
+    restoreFailure(failure, spaceOf(CLAIMS)).jobs[1].faultPlan?.pressure
+  );
+  assert.deepEqual(restored, [pressure, undefined]);
+});
