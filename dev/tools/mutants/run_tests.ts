@@ -57,7 +57,8 @@ async function firstFailedTest(
       ...args,
     ],
     cwd: project,
-    env: { NO_COLOR: "1" },
+    // Some mutants are caught only by slow tests.
+    env: { NO_COLOR: "1", TRIES: Deno.env.get("TRIES") ?? "all" },
     signal,
   }).output();
   signal?.throwIfAborted();
