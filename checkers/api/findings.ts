@@ -8,6 +8,7 @@ export { abridge } from "../findings/abridge.ts";
 export {
   anomalyNames,
   type FindingType,
+  isHang,
   traitsOf,
 } from "../findings/finding_kinds.ts";
 export { describedDraft, operationsIn, textDraft } from "../findings/build.ts";

@@ -679,3 +679,7 @@ export function formatAnomalyName(type: string, resultType = type): string {
   const isSame = resultType === "" || name.replaceAll(" ", "-") === resultType;
   return isSame ? name : `${name} (${resultType})`;
 }
+
+/** Checks whether a finding says that a node did not reply, or waited for a reply. */
+export const isHang = ({ type }: { readonly type: string }): boolean =>
+  type === "no-reply" || type === "wait-cycle";

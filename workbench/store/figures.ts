@@ -21,6 +21,8 @@ import {
 export interface Measured {
   /** Messages between servers per operation. */
   readonly msgsPerOp?: number;
+  /** The share of the requests that were answered. */
+  readonly answered?: number;
   readonly latency?: Span;
   /** The time until a value was permanently visible on all nodes. */
   readonly stable?: Span;

@@ -152,6 +152,7 @@ export class LiveDocument {
       forgiven: excusedLossesIn(workload.details),
       figures: figuresOf(basicFigures(result), options),
       queues: result.queues,
+      waits: result.waits,
       settings: settingsOf(options),
       nodes: options.nodeIds,
       concurrency: options.concurrency,

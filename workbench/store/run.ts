@@ -117,6 +117,7 @@ export async function replay(
     ...settings,
     storePath,
     wantsFigures: true,
+    findsWaits: true,
     onMessage: (event) => {
       store.journal(event);
       document.onMessage(event);

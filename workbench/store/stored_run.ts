@@ -160,6 +160,7 @@ async function readRun(
     forgiven: excusedLossesIn(result.workload),
     figures: figuresOf(basicFigures(result), options),
     queues: result.queues,
+    waits: result.waits,
     isolation: result.isUnfinished ? undefined : result.workload.isolation,
     settings: settingsOf(options),
     command: context.command,

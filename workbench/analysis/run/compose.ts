@@ -63,6 +63,7 @@ export interface RunResults {
   readonly notes: readonly string[];
   readonly figures: readonly Figure[];
   readonly queues?: RunDocument["queues"];
+  readonly waits?: RunDocument["waits"];
   readonly settings: readonly Setting[];
   readonly command?: string;
   readonly date?: string;
@@ -144,6 +145,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     settings: results.settings,
     figures: results.figures,
     ...results.queues && { queues: results.queues },
+    ...results.waits && { waits: results.waits },
     duration: Math.max(results.end, last / 1e6),
     nodes,
     services,

@@ -16,6 +16,7 @@ import {
 } from "@glomers/checkers/history";
 import {
   type LogRecord,
+  type NodeWait,
   type QueueSummary,
   type ReplicaRecord,
   type StateStep,
@@ -75,6 +76,8 @@ export interface RunDocument {
   readonly variables?: Variables;
   /** The waits in the queues, if the run had `--capacity`. */
   readonly queues?: QueueSummary;
+  /** The places at which the nodes were waiting when the run ended. */
+  readonly waits?: readonly NodeWait[];
   /** The faults and the path to the first finding, if the run was shrunk. */
   readonly explanation?: Explanation;
   /** A sentence that says why the run's explanation cannot be shown. */

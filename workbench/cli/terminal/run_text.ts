@@ -17,6 +17,7 @@ import {
 } from "@glomers/checkers/history";
 import {
   describeLongestQueue,
+  formatShare,
   kindsOf,
   notesOf,
   notesToPrint,
@@ -95,6 +96,7 @@ function figureRows(result: TestResult, hasOwnTiming?: boolean): string[] {
   const { valid, net, operations, faultCounts, workload } = result;
   const latency = formatQuantiles(result.latencies);
   const { msgsPerOp } = net.servers;
+  const { answered = 1 } = result.figures ?? {};
   // If there is no latency, no operation succeeded, so the number of messages
   // per operation is meaningless.
   const messages = latency === undefined || msgsPerOp === undefined
@@ -117,6 +119,14 @@ function figureRows(result: TestResult, hasOwnTiming?: boolean): string[] {
     ...row("queues", result.queues && describeLongestQueue(result.queues)),
     ...row("checks", describeApplied(result.appliedChecks)),
     ...row("latency", latency),
+    ...answered < 1 && latency
+      ? row(
+        "",
+        `Only ${
+          formatShare(answered)
+        } of the requests were answered, and the others are left out.`,
+      )
+      : [],
     ...workloadRows,
   ];
 }

@@ -53,6 +53,7 @@ export {
 export {
   type BasicFigures,
   basicFigures,
+  formatShare,
   type RunFigures,
 } from "../run/figures/run_figures.ts";
 export { situationsIn } from "../hosts/output/situations.ts";
@@ -64,3 +65,4 @@ export {
   MAX_CALM_SHARE,
   type QueueSummary,
 } from "../run/overload/queues.ts";
+export { type NodeWait } from "../hosts/cluster.ts";

@@ -14,7 +14,7 @@ import {
   type GrudgeKind,
   Network,
 } from "../network/network.ts";
-import { type NodeAction, type NodeHost } from "./node_host.ts";
+import { type NodeAction, type NodeHost, type Wait } from "./node_host.ts";
 import { RunError } from "@glomers/common";
 import {
   type MalformedReply,
@@ -32,6 +32,12 @@ const INIT_TIMEOUT = 10_000;
 interface KillLimit {
   onFailure(node: string): void;
   killable(ids: readonly string[]): readonly string[];
+}
+
+/** The waits of a node that have equal stacks. */
+export interface NodeWait extends Wait {
+  readonly node: string;
+  readonly count: number;
 }
 
 export class Cluster {
@@ -330,8 +336,18 @@ export class Cluster {
     }));
   }
 
-  async stop(): Promise<void> {
-    await Promise.all([...this.hosts.values()].map((host) => host.stop()));
+  /** Stops all nodes. If `findsWaits` is set, returns where they were waiting. */
+  async stop(findsWaits: boolean = false): Promise<NodeWait[]> {
+    const found = await Promise.all(
+      [...this.hosts].map(async ([node, host]) => {
+        const waits = findsWaits ? await host.findWaits?.() : undefined;
+        await host.stop();
+        const equals = Map.groupBy(waits ?? [], (wait) => JSON.stringify(wait));
+        return [...equals.values()]
+          .map((group) => ({ ...group[0], node, count: group.length }));
+      }),
+    );
+    return found.flat();
   }
 }
 

@@ -5,9 +5,18 @@
  * @module
  */
 import { type Body } from "@glomers/maelstrom";
+import { type SourceLocation } from "@glomers/checkers/findings";
 import { type DataLoss } from "../disk/data_loss.ts";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../disk/kill_kind.ts";
+
+/** A place at which a thread, a task or a handler holds up a request. */
+export interface Wait {
+  /** Such as "a lock". It is absent if only the line of the handler is known. */
+  readonly waitsFor?: string;
+  /** The lines of the node's own code, innermost first. */
+  readonly frames: readonly SourceLocation[];
+}
 
 /** Runs one node. */
 export interface NodeHost {
@@ -25,6 +34,11 @@ export interface NodeHost {
   /** Pauses the node. Its messages are buffered until it resumes. */
   pause(): void;
   resume(): void;
+  /**
+   * Lists the node's waits. This may end the node, so only `stop`
+   * may follow. It must report no event.
+   */
+  findWaits?(): Promise<readonly Wait[]> | readonly Wait[];
   /** Stops the node permanently, along with any processes that it started. */
   stop(): Promise<void>;
   /**

@@ -26,6 +26,7 @@ export function observedHost(host: NodeHost, before: Hooks): NodeHost {
     },
     pause: () => host.pause(),
     resume: () => host.resume(),
+    findWaits: () => host.findWaits?.() ?? [],
     stop() {
       before.stop?.();
       return host.stop();

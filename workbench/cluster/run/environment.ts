@@ -32,6 +32,8 @@ export interface RunEnvironment {
   readonly onPlan?: (endTime: number) => void;
   /** The observer for the run's figures, if they are needed. */
   readonly meter?: Meter;
+  /** Whether to find out where the nodes wait, if a request got no reply. */
+  readonly findsWaits?: boolean;
   /** A source of faults that reacts to the events of the run. */
   readonly adversary?: Adversary;
   /** The driver that replaces the random load, if the run has a schedule. */

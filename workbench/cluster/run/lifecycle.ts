@@ -36,6 +36,9 @@ import { FaultInjector } from "./fault_injector.ts";
 import { load, type LoadProgress, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 import { recordedVictim } from "../nemeses/recorded_victim.ts";
+import { isTimeout } from "@glomers/checkers/run";
+import { NotAnswered } from "../base/errors.ts";
+import { type NodeWait } from "../hosts/cluster.ts";
 import { QueueWatch } from "./overload/queue_watch.ts";
 import { type QueueRecord } from "./overload/queues.ts";
 import { startTimes } from "./timing.ts";
@@ -49,6 +52,8 @@ export interface RunRecord extends RunSize {
   readonly faultKinds: readonly string[];
   readonly journal: Journal;
   readonly meter?: Meter;
+  /** The places at which the nodes were waiting at the end, if they were sought. */
+  readonly waits?: readonly NodeWait[];
   /** The queues, if the run has `--capacity`. */
   readonly queues?: QueueRecord;
   readonly spec: WorkloadSpec;
@@ -92,6 +97,10 @@ export class Interrupted extends RunError {
     );
   }
 }
+
+/** Checks whether a client has waited in vain in a run that no crash ended. */
+export const lacksReplies = (history: History, error?: RunError): boolean =>
+  error === undefined ? history.some(isTimeout) : error instanceof NotAnswered;
 
 /**
  * Starts the nodes, runs the clients' operations while injecting faults, and
@@ -173,6 +182,7 @@ export async function executeRun(
   };
   let error: RunError | undefined;
   let unheard: string[] = [];
+  let waits: NodeWait[];
   let serviceRequestsAtEnd = 0;
   try {
     await Promise.race([work(), failure]);
@@ -190,7 +200,9 @@ export async function executeRun(
     for (const cycle of cycles) cycle.close?.(false);
     scriptRunner.close(false);
     unheard = [...hosts.values()].flatMap((host) => host.outputAdvice ?? []);
-    await cluster.stop();
+    waits = await cluster.stop(
+      world.findsWaits && lacksReplies(interpreter?.history ?? [], error),
+    );
   }
   // The last lines of a log may be read only while its node is being stopped.
   if (error === undefined || error instanceof Interrupted) {
@@ -208,6 +220,7 @@ export async function executeRun(
     unexpected: parts.unexpected,
     serviceRequestsAtEnd,
     unheard,
+    waits,
     logged: monitor.scanner.finish(),
     firstDrop: monitor.scanner.firstDrop,
     skippedFaultNotes: [

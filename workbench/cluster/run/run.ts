@@ -59,6 +59,7 @@ export async function runProcesses(
     keepJournal: false,
     journalSinks,
     meter: new Meter(),
+    findsWaits: true,
     launcher,
   }, signal).finally(async () => {
     scheduler.stop();

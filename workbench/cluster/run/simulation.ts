@@ -16,7 +16,8 @@ import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../clock/scheduler.ts";
 import { type RunEnvironment } from "./environment.ts";
 import { Meter } from "./figures/meter.ts";
-import { executeRun, type RunRecord } from "./lifecycle.ts";
+import { executeRun, lacksReplies, type RunRecord } from "./lifecycle.ts";
+import { isAboutQueues } from "./overload/findings.ts";
 import { judgeOverload } from "./overload/judge.ts";
 import { type QueueRecord } from "./overload/queues.ts";
 import { type RunSize } from "./load.ts";
@@ -130,9 +131,17 @@ export interface SimulationSettings
    * files.
    */
   readonly mapPaths?: (trace: string) => string;
+  /**
+   * Whether to find out where the nodes wait, if a request got no reply. A failed
+   * run of a TypeScript program is replayed for that.
+   */
+  readonly findsWaits?: boolean;
   /** The folder in which the results will be stored. */
   readonly storePath?: string;
 }
+
+/** The options with which a further run prints nothing. */
+const QUIET = { logStderr: false, logNetSend: false, logNetRecv: false };
 
 /** The highest share that a run reports before it has ended. */
 const MAX_SHARE = 0.99;
@@ -170,17 +179,36 @@ export async function simulateLoaded(
   }
   const { stateNotes = [] } = outcome;
   const hostNotes = outcome.review?.(result, history) ?? [];
+  const runAgain = async (run: RunOptions, more?: SimulationSettings) => {
+    const start = (history.at(-1)?.time ?? 0) / 1e6;
+    const twin = { ...unobserved(settings, start), ...more };
+    const again = await runCluster(
+      workload,
+      { ...run, ...QUIET },
+      program,
+      twin,
+    );
+    await uncaught?.(result); // The first run has reported the same rejections.
+    return again;
+  };
   if (outcome.queues !== undefined) {
-    const twinSettings = unobserved(settings, 1000 * outcome.queues.runEnd);
-    result = await judgeOverload(result, options, outcome, async (twin) => {
-      const { queues } = await runCluster(
-        workload,
-        twin,
-        program,
-        twinSettings,
-      );
-      return queues as QueueRecord;
-    });
+    result = await judgeOverload(
+      result,
+      options,
+      outcome,
+      async (twin) => (await runAgain(twin)).queues as QueueRecord,
+    );
+  }
+  const needsReplay = settings.findsWaits && result.valid !== true &&
+    "withAwaits" in program && lacksReplies(history, outcome.error) &&
+    !result.findings.some(isAboutQueues);
+  if (needsReplay) {
+    const { faultPlan } = settings;
+    const more = { faultPlan, mapPaths, findsWaits: true, followsAwaits: true };
+    const { waits, history: events } = await runAgain(options, more);
+    // The waits of a program that is not deterministic belong to another run.
+    const isSame = events.at(-1)?.time === history.at(-1)?.time;
+    if (isSame && waits?.length) result = { ...result, waits };
   }
   return {
     ...result,
@@ -292,6 +320,7 @@ async function runCluster(
       scheduler,
       keepJournal,
       meter: settings.wantsFigures ? new Meter() : undefined,
+      findsWaits: settings.findsWaits,
       launcher,
       adversary,
       driver,

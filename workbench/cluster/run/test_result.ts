@@ -22,6 +22,7 @@ import {
   type Validity,
 } from "@glomers/checkers/history";
 import { type RunFigures } from "./figures/run_figures.ts";
+import { type NodeWait } from "../hosts/cluster.ts";
 import { type QueueSummary } from "./overload/queues.ts";
 import { wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";
@@ -61,6 +62,8 @@ export interface TestResult extends Exercised {
   readonly figures?: RunFigures;
   /** The queues, if the run has `--capacity`. */
   readonly queues?: QueueSummary;
+  /** The places at which the nodes were waiting when the run ended. */
+  readonly waits?: readonly NodeWait[];
   /** Operations invoked by clients. */
   readonly operations: number;
   /** The number of faults of each kind, formatted for display. */

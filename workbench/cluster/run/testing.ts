@@ -28,6 +28,7 @@ import { createServices } from "../network/services.ts";
 import { type KillKind } from "../disk/kill_kind.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { reportsAssertion } from "../hosts/output/assertions.ts";
+import { withoutSituations } from "../hosts/output/situations.ts";
 import { SimulatedNode } from "../hosts/typescript/simulated_node.ts";
 import { Invariants } from "../state/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/common";
@@ -238,7 +239,9 @@ export class TestCluster {
         warn: (text) => console.warn(text),
         log(text) {
           outsideScopes(() => log?.(text, id));
-          if (log === undefined || reportsAssertion(`${text}`)) {
+          const rest = withoutSituations(`${text}`);
+          if (rest === "" && text !== "") return;
+          if (log === undefined || reportsAssertion(rest)) {
             failed(`${id} logged: ${text}`);
           }
         },

@@ -92,6 +92,8 @@ export interface SweepPoint {
    */
   readonly valid: Validity;
   readonly msgsPerOp: number;
+  /** The share of the requests that were answered. */
+  readonly answered: number;
   /**
    * The median latency, in ms. This is the time for a written value to become
    * visible on every node if the workload measures that, and otherwise the time
@@ -157,6 +159,7 @@ export async function* sweep(
         ? false
         : verdicts.every((valid) => valid === true) || "unknown",
       msgsPerOp: medianOf(({ msgsPerOp }) => msgsPerOp),
+      answered: medianOf(({ answered }) => answered),
       median: medianOf(({ stable, latency }) => (stable ?? latency)?.median),
       max: medianOf(({ stable, latency }) => (stable ?? latency)?.max),
     };

@@ -134,6 +134,7 @@ async function performOnce(
     main: source.main,
     loops,
     wantsFigures: document !== undefined,
+    findsWaits: document !== undefined,
     onMessage,
     onEvent: (_time, reached) => share = reached,
     onLogRecord: document?.onLogRecord,

@@ -26,6 +26,7 @@ export class StartupErrors {
       ...loaded,
       withVariables: async (includesLocals) =>
         this.watch(await loaded.withVariables(includesLocals)),
+      withAwaits: async () => this.watch(await loaded.withAwaits()),
       instantiate: (scope, probe) => {
         try {
           const program = loaded.instantiate(scope, probe);

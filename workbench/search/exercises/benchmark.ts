@@ -121,7 +121,7 @@ export class Benchmark {
       return { miss: { ...miss, runs }, exceeded: [miss.figure], overLimit };
     }
     const runs = this.figures;
-    const figures = medianFigures(runs);
+    const figures = { ...runs[0], ...medianFigures(runs) };
     const exceeded = exceededLimits(figures, this.#limits);
     return {
       figures,

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { counted } from "@glomers/common";
 import { type Level } from "./levels.ts";
 import { type StageResult } from "./stage_result.ts";
 
@@ -41,8 +40,8 @@ export class StageActivity {
     }
     const isDue = seeds.some(({ status }) => status === "pending");
     if (status !== "running" || !isDue) return undefined;
-    const passed = seeds.filter(({ status }) => status === "passed").length;
-    const count = `: ${passed} of ${counted(seeds.length, "run")} passed`;
+    // The runs overlap, so a count of the finished ones would contradict the share.
+    const count = `: simulating ${seeds.length} runs`;
     return describe(
       seeds.length > 1 ? test + count : test,
       seeds.map(({ seed, status }) =>

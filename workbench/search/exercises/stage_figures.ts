@@ -4,7 +4,7 @@
  * @module
  */
 import { type Figures } from "@glomers/exercises";
-import { type BasicFigures } from "@glomers/cluster";
+import { type BasicFigures, formatShare } from "@glomers/cluster";
 import { type Verdict } from "../verdict.ts";
 import { medianOf } from "../sweep/statistics.ts";
 
@@ -37,14 +37,17 @@ export interface FigureRange {
 
 /** Returns a run's figures. If no operation succeeded, the latency is infinite. */
 export function stageFigures(
-  { msgsPerOp = 0, stable, latency }: BasicFigures,
-): Figures {
+  { msgsPerOp = 0, stable, latency, answered, bytesPerOp }: BasicFigures,
+): FlyIoFigures {
   const { median = Infinity, max = Infinity } = stable ?? latency ?? {};
-  return { msgsPerOp, median, max };
+  return { msgsPerOp, median, max, answered, bytesPerOp };
 }
 
 /** The figures of fly.io's test. Those of the stores exist if the node uses one. */
 export interface FlyIoFigures extends Figures {
+  /** The share of the requests that were answered. Latencies omit the others. */
+  readonly answered?: number;
+  readonly bytesPerOp?: number;
   readonly storeRequestsPerOp?: number;
   /** The share of the compare-and-set requests that failed, if there were any. */
   readonly failedCas?: number;
@@ -67,13 +70,22 @@ export function withStoreUse(
 export function describeFigures(
   figures: Partial<FlyIoFigures>,
 ): Map<string, string> {
-  const { storeRequestsPerOp, failedCas } = figures;
+  const { answered, bytesPerOp, storeRequestsPerOp, failedCas } = figures;
   const rows = new Map<string, string>();
   for (const name of FIGURE_NAMES) {
     const value = figures[name];
     if (value !== undefined) {
       rows.set(FIGURE_TITLES[name], formatFigure(name, value));
     }
+  }
+  if (answered !== undefined) {
+    rows.set("requests answered", formatShare(answered));
+  }
+  if (bytesPerOp) {
+    rows.set(
+      "bytes per operation",
+      Math.round(bytesPerOp).toLocaleString("en"),
+    );
   }
   if (storeRequestsPerOp !== undefined) {
     rows.set(

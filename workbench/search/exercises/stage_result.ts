@@ -35,7 +35,7 @@ export interface StageResult {
   /** Observations that do not affect the status. */
   readonly notes?: readonly string[];
   /** The medians of the benchmark's runs, which follow only if every seed passed. */
-  readonly figures?: Figures;
+  readonly figures?: FlyIoFigures;
   /** The figures under fly.io's command, if those runs were valid. */
   readonly flyIoFigures?: FlyIoFigures;
   /** The range of the figures, if there were several runs. */

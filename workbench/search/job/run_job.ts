@@ -4,7 +4,6 @@
  * @module
  */
 import type { OptionRange } from "@glomers/maelstrom";
-import { basicFigures } from "@glomers/cluster";
 import type { LoopFinder } from "@glomers/cluster/loader";
 import type {
   Simulation,
@@ -52,9 +51,7 @@ export async function runJob(
   );
   const watcher = limits && new LimitWatcher(run, limits);
   const failures = job.stopsAtFailure ? new FailureWatcher(run) : undefined;
-  const stores = want === "figures" || want === "basic-figures"
-    ? new StoreCounter()
-    : undefined;
+  const stores = want === "figures" ? new StoreCounter() : undefined;
   const reach = new ReachWatcher(run.nodeIds);
   const options = new Map<string, OptionRange>();
   const simulation = await simulate({
@@ -109,7 +106,6 @@ export async function runJob(
     ...want === "events" && { fingerprint: fingerprint(simulation) },
     ...want === "trace" && { trace: trace(history, journal) },
     ...want === "figures" && { figures: simulation.figures },
-    ...want === "basic-figures" && { basicFigures: basicFigures(simulation) },
     ...stores && { storeUse: stores.use },
     ...watcher && { firstExcessAt: watcher.firstExcessAt },
   };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RunFigures } from "@glomers/cluster";
+import { formatShare, type RunFigures } from "@glomers/cluster";
 
 export interface Figure {
   /** The name in CSV and JSON. */
@@ -97,6 +97,5 @@ export function formatNumber(value: number, scale: number = value): string {
   return Number(value.toFixed(decimals)).toLocaleString("en");
 }
 
-/** Formats a value. A share is rounded down, so that 100% means all. */
 export const formatValue = ({ isShare }: Figure, value: number): string =>
-  isShare ? `${Math.floor(1000 * value + 1e-9) / 10}%` : formatNumber(value);
+  isShare ? formatShare(value) : formatNumber(value);

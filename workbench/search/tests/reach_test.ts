@@ -1,5 +1,6 @@
 /** Tests what a search says it has reached. */
 import assert from "node:assert/strict";
+import { TestCluster } from "../in_process/test_cluster.ts";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { message, type Program } from "@glomers/maelstrom";
@@ -56,7 +57,7 @@ Deno.test("reach: runs are counted by message and situation, and only idle handl
   assert.deepEqual(merged.totals, expected);
 });
 
-Deno.test("reach: only the start of a line marks a situation, and any name stays a name", async () => {
+Deno.test("reach: only the start of a message marks a situation, and any name stays a name", async () => {
   const { totals } = counterOf(
     await verdictOf(logging(
       "limit reached: 5",
@@ -69,6 +70,46 @@ Deno.test("reach: only the start of a line marks a situation, and any name stays
     "from Go",
     1,
   ]]);
+});
+
+Deno.test("reach: a mark counts behind a logger's prefix, but not inside a message", async () => {
+  const countsIn = async (line: string): Promise<boolean> =>
+    "x" in counterOf(await verdictOf(logging(line))).totals.reached;
+  const prefixes = [
+    "INFO:root:",
+    "2027-01-04 10:00:00,123 - node - INFO - ",
+    "[2027-01-04T10:00:00Z INFO  node::gossip] ",
+    "10:00:00.123 DEBUG ",
+    "main.go:12: ",
+    "n1 ",
+  ];
+  for (const prefix of prefixes) {
+    assert.ok(await countsIn(`${prefix}reached: x`), prefix);
+  }
+  assert.ok(await countsIn('time=10:00 level=INFO msg="reached: x" peer=n1'));
+  const messages = [
+    'INFO:root:Received {"echo": "reached: x',
+    "INFO:root:limit reached: x",
+    "limit of 10 reached: x",
+    "got a request: reached: x",
+    "unreached: x",
+  ];
+  for (const line of messages) assert.ok(!await countsIn(line), line);
+});
+
+Deno.test("reach: a mark does not fail a unit test, but another line does", async () => {
+  const passes = (text: string): Promise<boolean> =>
+    new TestCluster((node) => node.log(text)).ready().then(
+      () => true,
+      () => false,
+    );
+  const texts = ["reached: x", "reached: x\noops", "limit reached: x", ""];
+  assert.deepEqual(await Promise.all(texts.map(passes)), [
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 Deno.test("reach: a mark changes neither the verdict nor the run", async () => {

@@ -7,6 +7,7 @@
 import {
   type Draft,
   type Finding,
+  isHang,
   plain,
   say,
   traitsOf,
@@ -21,6 +22,7 @@ import { explainByEarlyReply } from "./early_replies.ts";
 import { type FailedRequest, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";
 import { findBugs } from "./find_bugs.ts";
+import { isHiddenBySilence, withWaits } from "./hangs.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -73,6 +75,7 @@ export function withProtocolBugs(
   );
   const isUrgent = (bug: Bug): boolean =>
     decisive.some((finding) =>
+      hides(traffic, bug, finding) ||
       mayLead(run, bug, finding) && isRelevant(traffic, bug, finding, failures)
     );
   const isMisaddressed = leading.some(({ draft }) =>
@@ -106,11 +109,11 @@ export function withProtocolBugs(
   )
     .slice(0, MAX_NOTES);
   return {
-    drafts: [
+    drafts: withWaits(traffic, [
       ...leading.filter(isUrgent).map(draftOf),
       ...own,
       ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
-    ],
+    ]),
     notes: noted.map(summarize),
     minorNotes: noted.filter(({ draft }) => !traitsOf(draft).explainsOthers)
       .map(
@@ -130,6 +133,11 @@ function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
   return lostValueOf(run, finding) !== undefined ||
     !operationsOf(run, finding).some(({ type }) => type === "ok");
 }
+
+/** Checks whether a bug is a silence that accounts for a finding's missing data. */
+const hides = (traffic: Traffic, bug: Bug, finding: Finding): boolean =>
+  isHang(bug.draft) &&
+  isHiddenBySilence(traffic, bug.failures, finding);
 
 /** Checks whether a finding of `--fail-on-exception` is about a bug. */
 function isSameException({ draft }: Bug, finding: Finding): boolean {
@@ -213,6 +221,7 @@ function isRelevant(
   // so no protocol bug explains this finding.
   if (finding.type === "unterminated-line") return false;
   if (finding.type === "unexpected-reply" && type === "no-reply") return false;
+  if (hides(traffic, bug, finding)) return true;
   const affected = new Set(bug.failures);
   const concerned = failuresOf(run, finding, failures);
   // A correct node may report an unknown outcome, which explains why a request

@@ -18,6 +18,7 @@ import {
   typeOf,
 } from "./bug.ts";
 import { deadlineOf, type FailureAt } from "./failures.ts";
+import { silenceAround } from "./hangs.ts";
 import { misaddressed } from "./misaddressed.ts";
 import { type Traffic } from "./traffic.ts";
 
@@ -81,12 +82,28 @@ function noReply(traffic: Traffic, request: JournalMessage): Bug {
   const outcome = isEverAnswered
     ? `, and ${count} of these got no reply`
     : " and never answered";
+  const silence = silenceAround(traffic, request);
+  // One missing reply, or a type that no node answers, need not be a hang.
+  const hang = silence && silence.count > 1 && (isEverAnswered || !silence.type)
+    ? silence
+    : undefined;
   return {
     draft: {
       type: "no-reply",
-      headline: say`${request.to} never replied to ${typeOf(request)} from ${
-        nameOf(request.from)
-      }`,
+      headline: hang === undefined
+        ? say`${request.to} never replied to ${typeOf(request)} from ${
+          nameOf(request.from)
+        }`
+        : say`${request.to} stopped answering${
+          hang.type ? ` \`${hang.type}\`` : ""
+        } at ${hang.since}`,
+      ...hang && {
+        remarks: [
+          say`${request.to} answered none of the ${hang.count} ${
+            hang.type ? "such " : ""
+          }requests that it received from then on.`,
+        ],
+      },
       cause: {
         type: "no-answer",
         text: say`${typeOf(request)} was delivered ${

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { formatShare } from "@glomers/cluster";
 import { counted } from "@glomers/common";
 import { formatCaveats, type UncaughtCount } from "@glomers/checkers/run";
 import { type AnomalyCounts, verdictName } from "@glomers/checkers/history";
@@ -24,6 +25,8 @@ import {
 export interface ChallengeResult extends UncaughtCount, Summary {
   readonly findings?: readonly Finding[];
   readonly anomalyCounts?: AnomalyCounts;
+  /** The share of the requests that were answered. */
+  readonly answered?: number;
   /** The table of operations that did not succeed. */
   readonly failures?: readonly string[];
   readonly seed?: string;
@@ -110,10 +113,14 @@ export function table(
 ): string {
   const fixed = (digits: number) => (n?: number) => n?.toFixed(digits) ?? "-";
   const ms = (n?: number) => n === undefined ? "-" : fixed(n < 10 ? 1 : 0)(n);
+  // The latencies leave out the requests that were not answered.
+  const lacksAnswers = lines.some(({ valid, answered = 1 }) =>
+    valid === true && answered < 1
+  );
   const rows = lines.map((line) => {
     // Hide the metrics of a run that is not valid. The metrics exclude lost
     // values and failed operations, so they would look misleadingly good.
-    const figures: Partial<Summary> = line.valid === true ? line : {};
+    const figures: Partial<ChallengeResult> = line.valid === true ? line : {};
     return [
       label(line.challenge),
       line.challenge.title,
@@ -124,11 +131,21 @@ export function table(
       fixed(2)(figures.msgsPerOp),
       ms(figures.median),
       ms(figures.max),
+      ...lacksAnswers
+        ? [figures.answered === undefined ? "-" : formatShare(figures.answered)]
+        : [],
       `${fixed(0)(line.seconds)} s`,
     ];
   });
   const head = [...heads, "verdict"]
-    .concat("ops", "msgs/op", "median", "max", "time");
+    .concat(
+      "ops",
+      "msgs/op",
+      "median",
+      "max",
+      lacksAnswers ? "answered" : [],
+      "time",
+    );
   const [top, ...body] = aligned([head, ...rows], (column) => column < 3);
   const rule = "─".repeat(top.length);
   return [top, rule, ...body.map((text, i) => colorVerdict(lines[i], text))]

@@ -135,14 +135,15 @@ export class RaceCheck implements AsyncDisposable {
       rebuild: `check stage ${this.stage.id} again`,
     };
     const isSimulated = burst !== undefined && !isRefused;
-    const outcome = isSimulated
+    const { isHang, ...outcome }: Outcome & { isHang?: boolean } = isSimulated
       ? await judgeBurst(burst, settings)
       : await burstInRealTime(burstFlags(this.stage), program, settings);
     const { status } = outcome;
     if (status === "not decided") {
       inform("The run was inconclusive. Try again.");
-    } else if (status === "failed") inform(`\n${wrap(HINT)}`);
-    else inform(wrap(describePass(isSimulated, hasDetector)));
+    } else if (status === "passed") {
+      inform(wrap(describePass(isSimulated, hasDetector)));
+    } else if (!isHang) inform(`\n${wrap(HINT)}`);
     if (status !== "passed" || !warning) return outcome;
     return isExcused ? WITHOUT_DETECTOR : INCOMPLETE;
   }

@@ -6,6 +6,7 @@
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type MemoryAccess } from "@glomers/checkers/run";
+import { panicLocation } from "./goroutines.ts";
 import { isLibraryFile } from "./library_files.ts";
 import { beginsReport, isFailedCall } from "./uncaught.ts";
 
@@ -195,18 +196,16 @@ const pythonGroup: TraceFormat = {
   },
 };
 
-const GO_LOCATION = /^\t(?<file>.+\.go):(?<line>\d+)/;
 const GO_TRACE_LINE =
   /^$|^\t|^goroutine |^\[signal |^created by |^runtime stack:|^\S+\(.*\)$/;
 
 const go: TraceFormat = {
   start: /^(?:panic|fatal error): /,
   continues: (line) => GO_TRACE_LINE.test(line),
-  parse(lines) {
-    // Each location follows the name of its function.
-    const inMain = lines.filter((_, i) => lines[i - 1]?.startsWith("main."));
-    return { text: lines[0], location: locationsIn(inMain, GO_LOCATION)[0] };
-  },
+  parse: (lines) => ({
+    text: lines[0],
+    location: panicLocation(lines.join("\n")),
+  }),
 };
 
 const RUST_LOCATION = / (?<file>\S+\.rs):(?<line>\d+):(?<column>\d+):?$/;

@@ -9,6 +9,7 @@ import { limitedLog } from "../output/log_limit.ts";
 import { nodeArguments } from "../../options/run_options.ts";
 import { type Launcher } from "../launcher.ts";
 import { connectNode, diskOf, type VirtualWorld } from "../virtual_world.ts";
+import { AwaitRecorder } from "./await_recorder.ts";
 import { type LoadedProgram } from "./loader/loaded_program.ts";
 import { SimulatedNode, type SimulatedOptions } from "./simulated_node.ts";
 import {
@@ -38,6 +39,8 @@ export interface TypeScriptSettings {
    * timer, with the virtual time in ms.
    */
   readonly onNodeRun?: (id: string, time: number) => void;
+  /** Whether to follow the handlers through their `await`s, which is slow. */
+  readonly followsAwaits?: boolean;
   /** Wraps the handling of each message by a TypeScript node. */
   readonly aroundReceive?: SimulatedOptions["aroundReceive"];
   /** Called when a TypeScript node reads a numeric option. */
@@ -54,6 +57,7 @@ export async function typeScriptLauncher(
     onActivation,
     locals,
     onNodeRun,
+    followsAwaits,
     aroundReceive,
     onOption,
     onHandler,
@@ -70,15 +74,21 @@ export async function typeScriptLauncher(
       locals,
     )
     : undefined;
+  const followed = followsAwaits && "withAwaits" in program
+    ? await program.withAwaits()
+    : undefined;
   return {
     afterEvent: states && (() => states.check()),
     host(id, runEvents) {
       const { options, events } = connectNode(world, id, runEvents);
+      const awaits = followed &&
+        new AwaitRecorder(followed.files, world.mapPaths);
       return new SimulatedNode(scheduler, {
         ...options,
         args: nodeArguments(run),
         disk: diskOf(run, options),
-        program: states?.program ?? program,
+        program: states?.program ?? followed ?? program,
+        awaits,
         record: states && (() => new IncarnationRecorder(states, id)),
         log: limitedLog(id, logBudget, options.log, events.failed),
         id,
@@ -89,7 +99,7 @@ export async function typeScriptLauncher(
         onOption,
         onHandler,
         observer: world.observerOf(id),
-      }, events);
+      }, awaits?.watch(events) ?? events);
     },
   };
 }

@@ -6,6 +6,7 @@
 import { Node, type Program, type Runtime } from "@glomers/maelstrom";
 import { formatStartupError, traceOf } from "@glomers/maelstrom/basics";
 import { stringifyJson } from "@glomers/common";
+import { type AwaitRecorder } from "./await_recorder.ts";
 import { hostFeatures } from "./globals/host_features.ts";
 import { isBlockedAccess } from "./guards/machine_access.ts";
 import { ExitSignal, type NodeProcess } from "./globals/node_process.ts";
@@ -17,7 +18,7 @@ import {
 import { ProgramError } from "./loader/program_error.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../disk/kill_kind.ts";
-import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeEvents, type NodeHost, type Wait } from "../node_host.ts";
 import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { type IncarnationRecorder } from "./variables/state_recorder.ts";
 import { type Random } from "@glomers/common/random";
@@ -57,6 +58,8 @@ export interface SimulatedOptions extends ClockOptions {
   readonly onHandler?: Runtime["onHandler"];
   /** Starts to record the variables of a new incarnation. */
   readonly record?: () => IncarnationRecorder;
+  /** The probe of a program whose `await`s are instrumented. */
+  readonly awaits?: AwaitRecorder;
 }
 
 const perfectDisk: DiskOptions = {
@@ -155,7 +158,10 @@ export class SimulatedNode implements NodeHost {
     if (typeof program === "function") return this.#setUp(runtime, program);
     let instance: ProgramInstance | Promise<ProgramInstance>;
     try {
-      instance = program.instantiate(scope, this.#recorder?.variables);
+      instance = program.instantiate(
+        scope,
+        this.#recorder?.variables ?? this.options.awaits,
+      );
     } catch (error) {
       return this.#failToImport(error);
     }
@@ -256,6 +262,7 @@ export class SimulatedNode implements NodeHost {
     try {
       const node = this.#node = new (program.Node ?? Node)(runtime);
       this.#recorder?.observe(node);
+      this.options.awaits?.observe(node);
       if (variables) variables.settingUp = node;
       node.start(program);
     } catch (error) {
@@ -392,8 +399,9 @@ export class SimulatedNode implements NodeHost {
       const message = timeout === undefined
         ? { src, dest, body }
         : { src, dest, body, timeout };
-      const { aroundReceive } = this.options;
-      if (aroundReceive === undefined) node.receive(message);
+      const { aroundReceive, awaits } = this.options;
+      if (awaits) awaits.around(src, body, () => node.receive(message));
+      else if (aroundReceive === undefined) node.receive(message);
       else aroundReceive(packet, () => node.receive(message));
     });
   }
@@ -426,6 +434,10 @@ export class SimulatedNode implements NodeHost {
     const actions = this.#frozen ?? [];
     this.#frozen = undefined;
     for (const action of actions) this.#act(action);
+  }
+
+  findWaits(): Wait[] {
+    return this.#isRunning && this.options.awaits?.waits || [];
   }
 
   /**

@@ -6,7 +6,8 @@
  */
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../disk/kill_kind.ts";
-import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeEvents, type NodeHost, type Wait } from "../node_host.ts";
+import { waitingGoroutines } from "../output/goroutines.ts";
 import { Supervisor } from "../supervisor.ts";
 import {
   type Clock,
@@ -53,10 +54,16 @@ const FOLDERS = [DATA_FOLDER, "tmp"];
  */
 const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
 
+const decoder = new TextDecoder();
+
 export class ModuleNode implements NodeHost {
   #wasi: Wasi | undefined;
   readonly #supervisor: Supervisor;
   #starts = 0;
+  /** Resolves when the latest incarnation has ended. */
+  #ended: Promise<void> | undefined;
+  /** The stacks of the goroutines, which are not part of the log. */
+  #dump: string | undefined;
   /** The time at which the latest message is added to stdin, in ms. */
   #lastInput = -Infinity;
   /**
@@ -120,14 +127,15 @@ export class ModuleNode implements NodeHost {
           if (isAlive()) this.#unlessFrozen(() => isAlive() && callback());
         }),
       print: (fd, bytes) => {
-        if (fd === 1) streams.stdout(bytes);
+        if (this.#dump !== undefined) this.#dump += decoder.decode(bytes);
+        else if (fd === 1) streams.stdout(bytes);
         // A node that exceeds the log limit may be logging in a loop.
         else if (!streams.stderr(bytes)) wasi.kill();
       },
       checkMemory: (bytes) => memoryBudget.update(id, bytes),
     });
     this.#wasi = wasi;
-    wasi.run(module).then((code) => {
+    this.#ended = wasi.run(module).then((code) => {
       if (!isAlive()) return;
       streams.flush();
       this.#exited(wasi, `status ${code & 0xff}`);
@@ -217,6 +225,20 @@ export class ModuleNode implements NodeHost {
     const actions = this.#frozen ?? [];
     this.#frozen = undefined;
     for (const action of actions) action();
+  }
+
+  /** Asks a Go program for its goroutines, which also ends it. */
+  async findWaits(): Promise<Wait[]> {
+    const wasi = this.#wasi;
+    const { module } = this.options;
+    const isGo = WebAssembly.Module.customSections(module, "producers")
+      .some((section) => /\bGo\b/.test(decoder.decode(section)));
+    if (wasi === undefined || !isGo) return [];
+    this.#wasi = undefined; // Its exit is not a crash.
+    this.#dump = "";
+    wasi.failWait();
+    await this.#ended;
+    return waitingGoroutines(this.#dump);
   }
 
   stop(): Promise<void> {

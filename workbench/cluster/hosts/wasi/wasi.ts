@@ -117,6 +117,8 @@ const [SLOWEST, FASTEST] = [0.98, 1.02];
  */
 const LATE = 0.001;
 
+/** Enough waits for the Go runtime to stop its threads after a fatal error. */
+const LAST_WAITS = 20;
 /** The time for which a thread that yields lets the others run, in ms. */
 const YIELD = 1;
 /**
@@ -149,11 +151,13 @@ export class Wasi {
   /** The threads that wait for input. */
   readonly #readers: WaitQueue = new Set();
   /** The callbacks that end the current waits when the module is killed. */
-  readonly #waits = new Set<(why: Exit) => void>();
+  readonly #waits = new Set<(why: Exit | number) => void>();
   #hasThreads = false;
   /** Whether the next new thread starts late, so that the following one overtakes it. */
   #isOvertaken = false;
   #isOver = false;
+  /** The number of waits that may still be skipped, once one has failed. */
+  #lastWaits: number | undefined;
   #missingCall: string | undefined;
 
   constructor(private readonly world: WasiWorld) {
@@ -281,6 +285,15 @@ export class Wasi {
   kill(): void {
     this.#isOver = true;
     this.#endWaits();
+  }
+
+  /**
+   * Makes the current wait fail, and lets no more time pass. The Go runtime treats
+   * a failed poll as fatal, and prints all stacks.
+   */
+  failWait(): void {
+    this.#lastWaits = LAST_WAITS;
+    for (const giveUp of this.#waits) giveUp(errno.invalid);
   }
 
   #endWaits(): void {
@@ -439,7 +452,11 @@ export class Wasi {
     this.#busyLoop.waited();
     if (queue === this.#readers) this.#missingCall = undefined;
     return new Promise((resolve, reject) => {
-      if (this.#isOver) return reject(new Exit(137));
+      if (this.#isOver || this.#lastWaits === 0) return reject(new Exit(137));
+      if (this.#lastWaits !== undefined) {
+        this.#lastWaits--;
+        return resolve(errno.ok);
+      }
       const timers: { cancel(): void }[] = [];
       let isWoken = false;
       const stop = () => {
@@ -458,9 +475,10 @@ export class Wasi {
         const busy = Math.max(0, this.#busyUntil - this.world.time());
         endAfter(busy + this.#step());
       };
-      const giveUp = (why: Exit) => {
+      const giveUp = (why: Exit | number) => {
         stop();
-        reject(why);
+        if (why instanceof Exit) reject(why);
+        else resolve(why);
       };
       if (ms !== Infinity) endAfter(ms + LATE);
       queue?.add(wake);

@@ -26,6 +26,9 @@ export interface BasicFigures {
    * that value. Absent if the workload does not measure this time.
    */
   readonly stable?: TimeQuantiles;
+  /** These two are described below. Only a measured run has them. */
+  readonly answered?: number;
+  readonly bytesPerOp?: number;
 }
 
 /** All figures of a run. */
@@ -64,6 +67,7 @@ interface ResultStatistics {
   readonly net?: { readonly servers: NetStats };
   readonly latencies: Quantiles;
   readonly workload: { readonly stableLatencies?: Quantiles };
+  readonly figures?: RunFigures;
 }
 
 function timesOf(quantiles: Quantiles = {}): TimeQuantiles | undefined {
@@ -74,16 +78,22 @@ function timesOf(quantiles: Quantiles = {}): TimeQuantiles | undefined {
   return { median, p99, max };
 }
 
-/** Returns the figures that need no meter, which earlier releases also stored. */
+/** Returns the main figures, as far as a result of any release has them. */
 export function basicFigures(
-  { net, latencies, workload }: ResultStatistics,
+  { net, latencies, workload, figures }: ResultStatistics,
 ): BasicFigures {
   return {
     msgsPerOp: net?.servers.msgsPerOp,
     latency: timesOf(latencies),
     stable: timesOf(workload.stableLatencies),
+    ...figures &&
+      { answered: figures.answered, bytesPerOp: figures.bytesPerOp },
   };
 }
+
+/** Formats a share. It is rounded down, so that 100% means all. */
+export const formatShare = (share: number): string =>
+  `${Math.floor(1000 * share + 1e-9) / 10}%`;
 
 /** Computes the figures of a run that a meter has observed. */
 export function figuresOfRun(

@@ -172,9 +172,6 @@ export async function judgeOverload(
     nemesis: [],
     // Even an empty script makes the load continue until the deadline.
     faultScript: { file: "", steps: [] },
-    logStderr: false,
-    logNetSend: false,
-    logNetRecv: false,
   };
   const calm = outage ? await runTwin(calmOptions) : record;
   const use = highestUse(calm.queues, steadyPeriod(calm.loadEnd));

@@ -117,6 +117,7 @@ export function Frontier({ points, run, setting }: {
             <th class="number">msgs/op</th>
             <th class="number">median (ms)</th>
             <th class="number">max (ms)</th>
+            <th class="number">answered (%)</th>
           </tr>
         </thead>
         <tbody>
@@ -136,6 +137,9 @@ export function Frontier({ points, run, setting }: {
               <td class="number">{formatNumber(entry.msgsPerOp, 2)}</td>
               <td class="number">{formatNumber(entry.median, 0)}</td>
               <td class="number">{formatNumber(entry.max, 0)}</td>
+              <td class="number">
+                {formatNumber(Math.floor(100 * entry.answered), 0)}
+              </td>
             </tr>
           ))}
         </tbody>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding, traitsOf } from "@glomers/checkers/findings";
+import { type Finding, isHang, traitsOf } from "@glomers/checkers/findings";
 import { JournalView, operationsOf } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
 import { type ErrorReport, type JobResult } from "../protocol.ts";
@@ -40,7 +40,9 @@ export function markerOf(
     return isProven && label !== undefined ? { line, label } : undefined;
   };
   const dropped = droppedIn(finding);
-  return errorMarker(finding.location, main) ??
+  const located = errorMarker(finding.location, main);
+  const isWait = isHang(finding) || traitsOf(finding).category === "liveness";
+  return (located && isWait ? { ...located, label: "stuck" } : located) ??
     mark(dropped, `${dropped.length} dropped`) ??
     mark(repliesIn(document, finding), replyLabel(finding)) ??
     errorMarker(thrown, main) ??

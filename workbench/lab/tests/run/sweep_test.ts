@@ -45,11 +45,15 @@ Deno.test("sweep: a point is the median of its seeds and is invalid if any seed 
       verdict: run.latencyMs === 5 && n === 2
         ? abortedVerdict("it broke")
         : valid,
-      measured: { msgsPerOp: n, latency: { median: 10 * n, max: 100 * n } },
+      measured: {
+        msgsPerOp: n,
+        answered: n / 4,
+        latency: { median: 10 * n, max: 100 * n },
+      },
     });
   };
   const points = await Array.fromAsync(sweep(run, latency, "5, 6", measure));
-  const figures = { msgsPerOp: 2, median: 20, max: 200 };
+  const figures = { msgsPerOp: 2, answered: 0.5, median: 20, max: 200 };
   assert.deepEqual(points, [
     { value: 5, valid: false, ...figures },
     { value: 6, valid: true, ...figures },

@@ -54,7 +54,7 @@ Deno.test("progress: the activity names its test, and counts parts of runs", () 
   strict.shares.set("1", 0.5);
   assert.equal(
     strict.current?.text,
-    "Our strict check: 1 of 2 runs passed (75%)",
+    "Our strict check: simulating 2 runs (75%)",
   );
   strict.follow(resultWith("passed", "passed"));
   assert.equal(strict.current, undefined);
@@ -66,7 +66,7 @@ Deno.test("figures: the use of a store is counted as the journal shows it", asyn
   );
   const types = { read: 0, write: 0, cas: 0 }, casIds = new Set<string>();
   let failedCas = 0;
-  const { verdict } = await runJob({ run, want: "basic-figures" }, {
+  const { verdict } = await runJob({ run, want: "figures" }, {
     simulate: (settings) => simulate(run, sharedKey(), settings),
     onMessage({ type, packet: { src, dest, body } }) {
       if (type === "recv" && dest === "seq-kv") {
@@ -111,6 +111,8 @@ Deno.test("figures: fly.io's test has them only after a pass, and those of a sto
     "msgsPerOp",
     "median",
     "max",
+    "answered",
+    "bytesPerOp",
   ]);
   assert.equal(await figuresOf(() => {}), undefined);
 });

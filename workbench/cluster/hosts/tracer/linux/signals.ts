@@ -5,7 +5,13 @@
  */
 import { readFileSync } from "node:fs";
 
-export const SIGNAL = { KILL: 9, ALRM: 14, CHLD: 17, URG: 23 } as const;
+export const SIGNAL = {
+  QUIT: 3,
+  KILL: 9,
+  ALRM: 14,
+  CHLD: 17,
+  URG: 23,
+} as const;
 
 /**
  * The signals that do not terminate a process by default: SIGCHLD, SIGCONT, the

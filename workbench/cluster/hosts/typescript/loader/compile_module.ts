@@ -23,6 +23,7 @@ import { simple as walk } from "acorn-walk";
 import { analyze, type Reference } from "eslint-scope";
 import { SCOPED_GLOBALS } from "../globals/node_scope.ts";
 import { type Breakpoints, insertBreakpoints } from "./breakpoints.ts";
+import { exposeAwaits } from "./expose_awaits.ts";
 import { exposeLocals } from "./expose_locals.ts";
 import { exposeVariables } from "./expose_variables.ts";
 import { type Registrations } from "./loaded_program.ts";
@@ -45,12 +46,12 @@ export interface CompiledModule
   readonly code: string;
   /** The `import()` calls whose specifier is a constant. */
   readonly dynamicRequests: readonly ModuleRequest[];
-  /** The module's registrations, if its variables are exposed. */
+  /** The module's registrations, if it reports to a probe. */
   readonly registrations?: Registrations;
 }
 
 /** The purpose of the code that is added to a module for a replay. */
-export type Instrumentation = "variables" | "locals" | Breakpoints;
+export type Instrumentation = "variables" | "locals" | "awaits" | Breakpoints;
 
 /** The name of the function's parameter. */
 const INSTANCE = "$glomers";
@@ -137,8 +138,10 @@ export function compileModule(
     return `[${JSON.stringify(name)},${getter}]`;
   });
   const dynamicRequests = rewriteExpressions(tree, accessors, edits);
-  const exposesVariables = typeof instrumentation === "string";
-  if (exposesVariables) {
+  const hasProbe = typeof instrumentation === "string";
+  if (instrumentation === "awaits") {
+    exposeAwaits(tree, edits, `${INSTANCE}.probe`, file);
+  } else if (hasProbe) {
     declarations.push(
       exposeVariables(tree, scopes, edits, `${INSTANCE}.probe`, file),
     );
@@ -168,7 +171,7 @@ export function compileModule(
     exports,
     starExports,
     dynamicRequests,
-    ...exposesVariables && { registrations: findRegistrations(tree) },
+    ...hasProbe && { registrations: findRegistrations(tree) },
   };
 }
 

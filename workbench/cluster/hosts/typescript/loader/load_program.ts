@@ -42,9 +42,12 @@ export async function loadProgram(
       includesLocals ? "locals" : "variables",
       load,
     );
-  const load = async (instrumentation?: Instrumentation) => ({
+  const load = async (
+    instrumentation?: Instrumentation,
+  ): Promise<InstrumentedProgram> => ({
     ...await compile(main, cachingHost, instrumentation),
     withVariables,
+    withAwaits: () => instrumented.getOrInsertComputed("awaits", load),
   });
   return await load(host.breakpoints);
 }
@@ -53,7 +56,7 @@ async function compile(
   main: string,
   host: ModuleHost,
   instrumentation: Instrumentation | undefined,
-): Promise<Omit<InstrumentedProgram, "withVariables">> {
+): Promise<Omit<InstrumentedProgram, "withVariables" | "withAwaits">> {
   const graph = new ModuleGraph(host, instrumentation);
   const nodeModule = host.nodeFile === undefined
     ? undefined

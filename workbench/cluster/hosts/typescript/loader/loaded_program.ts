@@ -5,6 +5,7 @@
  * @module
  */
 import { type Node, type Program } from "@glomers/maelstrom";
+import { type SourceLocation } from "@glomers/checkers/findings";
 import { type NodeScope } from "../globals/node_scope.ts";
 
 /** The default export of a program, for one incarnation of a node. */
@@ -31,13 +32,15 @@ export interface LoadedProgram {
    */
   instantiate(
     scope: NodeScope,
-    probe?: ProgramProbe,
+    probe?: object,
   ): ProgramInstance | Promise<ProgramInstance>;
   /**
    * Compiles the same text again, with code that reports to the probe that
    * `instantiate` receives. The result is cached.
    */
   withVariables(includesLocals?: boolean): Promise<InstrumentedProgram>;
+  /** Does the same for a probe that is an `AwaitRecorder`. */
+  withAwaits(): Promise<InstrumentedProgram>;
 }
 
 /** A program whose instances need a {@linkcode ProgramProbe}. */
@@ -75,7 +78,14 @@ export interface CallSite {
   readonly lastLine: number;
 }
 
-/** The object that instrumented code calls. */
+/** An `await` in a function. */
+export interface AwaitSite {
+  readonly location: SourceLocation;
+  /** What its expression appears to wait for, such as "a reply". */
+  readonly waitsFor: string;
+}
+
+/** The object that code with exposed variables calls. */
 export interface ProgramProbe {
   /** A replacement for the global, which lets the probe avoid traps. */
   readonly Proxy: ProxyConstructor;

@@ -5,7 +5,6 @@
  * @module
  */
 import { type NodeScope } from "../globals/node_scope.ts";
-import { type ProgramProbe } from "./loaded_program.ts";
 import { type PauseSite } from "./pause_site.ts";
 import {
   exportedNames,
@@ -28,7 +27,7 @@ export class ModuleRegistry {
     readonly host: ModuleHost,
     readonly graph: ModuleGraph,
     readonly scope: NodeScope,
-    readonly probe?: ProgramProbe,
+    readonly probe?: object,
   ) {}
 
   #instanceOf(module: OwnModule): ModuleInstance {
@@ -170,7 +169,7 @@ class ModuleInstance {
     this.#error = error;
   }
 
-  get probe(): ProgramProbe | undefined {
+  get probe(): object | undefined {
     return this.registry.probe;
   }
 

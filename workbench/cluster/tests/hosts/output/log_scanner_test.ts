@@ -68,6 +68,22 @@ const traces = [
     place: "/home/me/main.go:21",
   },
   {
+    language: "Go outside the package main",
+    lines: [
+      "panic: oops",
+      "",
+      "goroutine 7 [running]:",
+      "github.com/other/sets.Add(...)",
+      "\t/home/me/go/pkg/mod/github.com/other/sets@v1.0.0/sets.go:3",
+      "node/server.(*Server).Echo(0x1, {{0xc0, 0x2}})",
+      "\t/home/me/server/server.go:8 +0x85",
+      "main.main.func1()",
+      "\t/home/me/main.go:21 +0x85",
+    ],
+    text: "panic: oops",
+    place: "/home/me/server/server.go:8",
+  },
+  {
     language: "Rust",
     lines: [
       "thread '<unnamed>' (41) panicked at src/main.rs:30:14:",

@@ -3,11 +3,12 @@
  *
  * @module
  */
+import { formatShare } from "@glomers/cluster";
 import { type Figures, type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
 import { count } from "@glomers/viewer/text";
 import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
-import { type FigureRange } from "@glomers/search/exercises";
+import { type FigureRange, type FlyIoFigures } from "@glomers/search/exercises";
 
 interface Figure {
   readonly key: keyof Figures;
@@ -43,13 +44,14 @@ export function figuresToCompare(
 
 export function Performance({ stage, figures, range, exceeded }: {
   readonly stage: Stage;
-  readonly figures: Figures;
+  readonly figures: FlyIoFigures;
   readonly range?: FigureRange;
   readonly exceeded: readonly (keyof Figures)[];
 }) {
   const { limits, reference } = stage.benchmark;
   const compared = figuresToCompare(stage, figures);
-  if (compared.length === 0) return null;
+  const { answered = 1, bytesPerOp = 0 } = figures;
+  if (compared.length === 0 && answered === 1) return null;
   const { nodeIds, latencyMs } = benchmarkRun(stage);
   return (
     <section class="performance" aria-label="Performance">
@@ -65,7 +67,12 @@ export function Performance({ stage, figures, range, exceeded }: {
           : "were measured in a separate run"} without faults, with{" "}
         {counted(nodeIds.length, "node")} and{" "}
         {latencyMs === 0 ? "no" : `a ${latencyMs} ms`} network delay.{" "}
-        {latencyDefinition(stage)}
+        {latencyDefinition(stage)} {formatShare(answered)}{" "}
+        of the requests were answered.
+        {bytesPerOp > 0 &&
+          ` The servers sent each other ${
+            count(Math.round(bytesPerOp))
+          } bytes per operation.`}
       </p>
       {compared.map(({ key, name, format }) => {
         const limit = limits?.[key];

@@ -1,0 +1,92 @@
+/**
+ * Reads the stacks that a Go program prints when it panics or receives SIGQUIT.
+ *
+ * @module
+ */
+import { type SourceLocation } from "@glomers/checkers/findings";
+import { type Wait } from "../node_host.ts";
+
+/** Every Go executable contains this text. */
+export const GO_MARK = " Go buildinf:";
+
+interface Frame extends SourceLocation {
+  /** The function, with the path of its package. */
+  readonly name: string;
+}
+
+interface Goroutine {
+  readonly id: number;
+  /** What the runtime says that it waits for, such as `chan send`. */
+  readonly state: string;
+  /** Its calls, innermost first. */
+  readonly frames: readonly Frame[];
+  /** The `go` statement that started it. */
+  readonly start?: Frame;
+}
+
+const HEADER = /^goroutine (\d+) [^[]*\[([^\],]+)/m;
+const FRAME = /^(created by )?(\S+?)(?:\([^()]*\)| in .*)?\n\t(.+\.go):(\d+)/gm;
+/** Matches the functions of the standard library and of Maelstrom's. */
+const LIBRARY =
+  /^(?:bufio|bytes|container|context|encoding|errors|fmt|internal|io|iter|log|maps|math|net|os|reflect|runtime|slices|sort|strconv|strings|sync|syscall|time|github\.com\/jepsen-io)[./]|^panic$/;
+/** Matches other dependencies, and the file that the check for races adds. */
+const FOREIGN_FILE = /@v\d|\/vendor\/|\bglomers_pauses\.go$/;
+
+function framesIn(text: string, isStart: boolean = false): Frame[] {
+  return [...text.matchAll(FRAME)]
+    .filter(([, createdBy]) => (createdBy !== undefined) === isStart)
+    .map(([, , name, file, line]) => ({ name, file, line: Number(line) }));
+}
+
+const ownLocations = (frames: readonly Frame[]): SourceLocation[] =>
+  frames.filter(({ name, file }) =>
+    !LIBRARY.test(name) && !FOREIGN_FILE.test(file)
+  ).map(({ file, line }) => ({ file, line }));
+
+/** Returns the innermost line of the node's own code in the trace of a panic. */
+export const panicLocation = (trace: string): SourceLocation | undefined =>
+  ownLocations(framesIn(trace)).at(0);
+
+const calls = ({ frames }: Goroutine, pattern: RegExp): boolean =>
+  frames.some(({ name }) => pattern.test(name));
+
+function reasonOf(goroutine: Goroutine): string {
+  const { state } = goroutine;
+  if (calls(goroutine, /\.SyncRPC$/)) return "a reply";
+  if (calls(goroutine, /^sync\.\(\*WaitGroup\)/)) return "a WaitGroup";
+  if (calls(goroutine, /^sync\.\(\*Cond\)/)) return "a condition";
+  if (calls(goroutine, /^sync\.\(\*(?:RW)?Mutex\)/)) return "a lock";
+  if (state.startsWith("chan send")) return "room in a channel";
+  if (/^chan|^select/.test(state)) return "a channel";
+  return state === "sleep" ? "a sleep to end" : "its turn to run";
+}
+
+/** Lists the goroutines that hold up a request. */
+export function waitingGoroutines(dump: string): Wait[] {
+  const goroutines = dump.split("\n\n").flatMap((text): Goroutine[] => {
+    const [, id, state] = HEADER.exec(text) ?? [];
+    const [frames, [start]] = [framesIn(text), framesIn(text, true)];
+    return id === undefined ? [] : [{ id: Number(id), state, frames, start }];
+  });
+  const reader = goroutines.find((each) =>
+    calls(each, /^os\.\(\*File\)\.Read$/)
+  );
+  // The loop that reads stdin starts the handlers, after the line of its read.
+  const isHandler = ({ start }: Goroutine): boolean =>
+    start !== undefined && (
+      /^github\.com\/jepsen-io/.test(start.name) ||
+      (reader?.frames ?? []).some(({ name, line }) =>
+        name === start.name && line < start.line
+      )
+    );
+  return goroutines.flatMap((goroutine) => {
+    const waitsFor = reasonOf(goroutine);
+    const frames = ownLocations(goroutine.frames);
+    // An idle loop sleeps or receives. But if nothing reads stdin, it may be stuck.
+    const mayBeIdle = waitsFor === "a sleep to end" ||
+      reader !== undefined && !/lock|room|reply/.test(waitsFor);
+    const isLeftOut = goroutine === reader || frames.length === 0 ||
+      mayBeIdle && !isHandler(goroutine) && (reader || goroutine.id > 1);
+    return isLeftOut ? [] : [{ waitsFor, frames }];
+  });
+}
