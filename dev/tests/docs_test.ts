@@ -297,7 +297,13 @@ for (const block of transcripts) {
     }
     const { code, stdout } = await new Deno.Command(
       fileURLToPath(new URL("run.sh", root)),
-      { args: [...args], cwd, env: { NO_COLOR: "1" } },
+      {
+        args: args.map((arg) =>
+          arg.startsWith("lessons/") ? fileURLToPath(new URL(arg, root)) : arg
+        ),
+        cwd,
+        env: { NO_COLOR: "1" },
+      },
     ).output();
     await Deno.remove(cwd, { recursive: true });
     assert.equal(code, 1);

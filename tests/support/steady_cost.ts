@@ -91,9 +91,10 @@ async function measure(cluster: Cluster, seconds: number): Promise<Costs> {
   return costs;
 }
 
-function describeGrowth(before: Costs, after: Costs): string[] {
+/** @param before the last periods, because rival writers make a cost fluctuate */
+function describeGrowth(before: readonly Costs[], after: Costs): string[] {
   return [...after].flatMap(([name, cost]) => {
-    const earlier = before.get(name) ?? 0;
+    const earlier = Math.max(...before.map((costs) => costs.get(name) ?? 0));
     const noise = NOISE[name.split(" ")[0] as keyof typeof NOISE];
     if (cost <= VARIATION * earlier + noise) return [];
     return [`${name}: ${Math.round(earlier)}, then ${Math.round(cost)}`];
@@ -121,11 +122,11 @@ async function assertSteady(
   // end. One steady period is not enough, because a cost that has just reached
   // its limit can hide the growth of another.
   await cluster.pass(1000 * FIRST_PERIOD);
-  let costs = await measure(cluster, FIRST_PERIOD);
+  const periods = [await measure(cluster, FIRST_PERIOD)];
   for (let seconds = 2 * FIRST_PERIOD, steady = 0; steady < 2; seconds *= 2) {
-    const earlier = costs;
-    costs = await measure(cluster, seconds);
-    const growth = describeGrowth(earlier, costs).join("; ");
+    const costs = await measure(cluster, seconds);
+    const growth = describeGrowth(periods.slice(-2), costs).join("; ");
+    periods.push(costs);
     assert.ok(!growth || seconds < LAST_PERIOD, `The cost grows. ${growth}`);
     steady = growth ? 0 : steady + 1;
   }

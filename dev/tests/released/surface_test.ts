@@ -83,6 +83,7 @@ const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: ReplicatedLogOptions.readonly onIdle?: (length: number) => boolean",
   "maelstrom.ts: Runtime.inputAge?(): number",
   "maelstrom.ts: SlotLog.read(index: number): Promise<T | Other | undefined>",
+  "maelstrom.ts: SlotLog.readMany(indices: readonly number[]): Promise<Map<number, T | Other>>",
   "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
   "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",
   "maelstrom.ts: type Handlers<W extends Workload> = { readonly [T in keyof Workloads[W]]: (body: Request<W, T>, message: Message) => Awaitable<Reply<W, T> | void>; }",

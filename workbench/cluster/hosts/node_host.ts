@@ -14,6 +14,8 @@ import { type KillKind } from "../disk/kill_kind.ts";
 export interface Wait {
   /** Such as "a lock". It is absent if only the line of the handler is known. */
   readonly waitsFor?: string;
+  /** Whether it belongs to no request, as a timer that waits for a lock does. */
+  readonly isBackground?: boolean;
   /** The lines of the node's own code, innermost first. */
   readonly frames: readonly SourceLocation[];
 }

@@ -132,8 +132,8 @@ export interface SimulationSettings
    */
   readonly mapPaths?: (trace: string) => string;
   /**
-   * Whether to find out where the nodes wait, if a request got no reply. A failed
-   * run of a TypeScript program is replayed for that.
+   * Whether to find out where the nodes wait, if a request got no reply. A run
+   * of a TypeScript program is replayed for that.
    */
   readonly findsWaits?: boolean;
   /** The folder in which the results will be stored. */
@@ -199,7 +199,10 @@ export async function simulateLoaded(
       async (twin) => (await runAgain(twin)).queues as QueueRecord,
     );
   }
-  const needsReplay = settings.findsWaits && result.valid !== true &&
+  // Under faults, a run that passes may well have timeouts.
+  const isSuspect = result.valid !== true ||
+    result.faultCounts.length === 0 && options.pLoss === 0;
+  const needsReplay = settings.findsWaits && isSuspect &&
     "withAwaits" in program && lacksReplies(history, outcome.error) &&
     !result.findings.some(isAboutQueues);
   if (needsReplay) {

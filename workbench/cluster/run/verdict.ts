@@ -137,7 +137,7 @@ export function evaluateRun(
         },
       },
     ...queues && { queues },
-    ...valid !== true && outcome.waits?.length && { waits: outcome.waits },
+    ...outcome.waits?.length && { waits: outcome.waits },
     operations: checks.operations,
     faultCounts,
     ...missingFaults.length > 0 && { missingFaults },

@@ -20,15 +20,14 @@ import { operationsOf } from "../steps.ts";
 import { type FailedRequest } from "./failures.ts";
 import { isRequest, type Traffic } from "./traffic.ts";
 
-const MAX_PLACES = 4;
+const MAX_PLACES = 5;
 const MAX_CALLERS = 3;
 
 const list = new Intl.ListFormat("en-GB");
 
 /** The last requests to a node, none of which it has answered. */
-interface Silence {
-  /** The time of the first one, as text. */
-  readonly since: string;
+export interface Silence {
+  readonly first: JournalMessage;
   readonly count: number;
   /** Their type, unless they have several. */
   readonly type?: string;
@@ -52,7 +51,7 @@ export function silenceAround(
     )
   ).find((tail) => tail.includes(request));
   return unanswered && {
-    since: `${(unanswered[0].ended / 1000).toFixed(3)} s`,
+    first: unanswered[0],
     count: unanswered.length,
     type: unanswered.every(({ type }) => type === request.type)
       ? request.type
@@ -103,7 +102,7 @@ const placeOf = ({ file, line }: SourceLocation): string =>
 function describeWaits(waits: readonly NodeWait[]): string {
   const [{ waitsFor, frames }] = waits;
   const [place, ...callers] = [...new Set(frames.map(placeOf))];
-  const nodes = list.format(waits.map(({ node }) => node));
+  const nodes = list.format(waits.map(({ node }) => node).sort());
   const count = waits.reduce((sum, { count }) => sum + count, 0);
   if (waitsFor === undefined) {
     return `On ${nodes}, the handler at ${place} left ${
@@ -122,9 +121,9 @@ function placesOf(
   first: string | undefined,
 ): NodeWait[][] {
   // Whoever holds a lock is the cause, and a handler that sleeps is still working.
-  const rank = ({ node, waitsFor = "" }: NodeWait): number =>
-    (waitsFor.includes("sleep") ? 4 : 0) + (node === first ? 0 : 2) +
-    (waitsFor.includes("lock") ? 1 : 0);
+  const rank = ({ node, waitsFor = "", isBackground }: NodeWait): number =>
+    (isBackground ? 8 : 0) + (waitsFor.includes("sleep") ? 4 : 0) +
+    (node === first ? 0 : 2) + (waitsFor.includes("lock") ? 1 : 0);
   const places = Map.groupBy(
     waits.toSorted((a, b) =>
       rank(a) - rank(b) || b.frames.length - a.frames.length
@@ -134,7 +133,19 @@ function placesOf(
   return [...places.values()];
 }
 
-/** Adds the lines at which the nodes wait to the first finding about missing replies. */
+/** Describes the most telling places at which the nodes wait. */
+export function waitLines(run: RunDocument, first?: string): string[] {
+  const places = placesOf(run, first);
+  const others = places.length - MAX_PLACES;
+  return [
+    ...places.slice(0, MAX_PLACES).map(describeWaits),
+    ...others > 0
+      ? [`The run's results.json lists ${countOf(others, "more place")}.`]
+      : [],
+  ];
+}
+
+/** Adds those lines to the first finding about missing replies. */
 export function withWaits(
   { run, journal }: Traffic,
   drafts: readonly Draft[],
@@ -143,26 +154,17 @@ export function withWaits(
     isHang(draft) ||
     mayFollowSilence(draft) && traitsOf(draft).category !== "safety"
   );
-  const id = draft?.steps?.findLast(({ message }) => message !== undefined)
-    ?.message;
-  const places = placesOf(
-    run,
-    journal.messages.find((message) => message.id === id)?.to,
-  );
-  if (draft === undefined || places.length === 0) return drafts;
-  const others = places.length - MAX_PLACES;
-  const lines = [
-    ...places.slice(0, MAX_PLACES).map(describeWaits),
-    ...others > 0 ? [`Nodes wait at ${countOf(others, "more place")}.`] : [],
-  ];
+  if (draft === undefined || run.waits === undefined) return drafts;
   const { cause, steps = [], remarks = [], details: [text, ...more] } = draft;
+  const id = steps.findLast(({ message }) => message !== undefined)?.message;
+  const node = journal.messages.find((message) => message.id === id)?.to;
+  const lines = waitLines(run, node);
   const isProse = !cause && steps.length + remarks.length === 0;
-  const explained: Draft = {
+  return drafts.with(drafts.indexOf(draft), {
     ...draft,
-    location: places[0][0].frames[0],
+    location: placesOf(run, node)[0][0].frames[0],
     ...isProse
       ? { details: [[text, ...lines].join("\n"), ...more] }
       : { remarks: [...remarks, ...lines.map((line) => [line])] },
-  };
-  return drafts.with(drafts.indexOf(draft), explained);
+  });
 }

@@ -22,7 +22,7 @@ import { explainByEarlyReply } from "./early_replies.ts";
 import { type FailedRequest, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";
 import { findBugs } from "./find_bugs.ts";
-import { isHiddenBySilence, withWaits } from "./hangs.ts";
+import { isHiddenBySilence, waitLines, withWaits } from "./hangs.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -104,8 +104,12 @@ export function withProtocolBugs(
         ...blameFaults(run, failuresOf(run, finding, failures)),
       };
     });
+  // In a valid run, a node that still waits has a hang, not a chance failure.
+  const hang = run.valid === true && run.waits
+    ? others.find(({ draft }) => isHang(draft))
+    : undefined;
   const noted = others.filter((bug) =>
-    bug.isNoteworthy && !leading.includes(bug)
+    bug === hang || bug.isNoteworthy && !leading.includes(bug)
   )
     .slice(0, MAX_NOTES);
   return {
@@ -114,7 +118,9 @@ export function withProtocolBugs(
       ...own,
       ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
     ]),
-    notes: noted.map(summarize),
+    notes: noted.map((bug) =>
+      [summarize(bug), ...bug === hang ? waitLines(run) : []].join("\n")
+    ),
     minorNotes: noted.filter(({ draft }) => !traitsOf(draft).explainsOthers)
       .map(
         summarize,
@@ -190,9 +196,11 @@ function failuresOf(
     const succeeded = new Set(
       run.operations.filter(({ type }) => type === "ok").map(({ f }) => f),
     );
-    return failures.filter(({ operation }) =>
+    const never = failures.filter(({ operation }) =>
       operation && !succeeded.has(operation.f)
     );
+    // The finding is also given if only transactions without a write succeeded.
+    return never.length > 0 ? never : failures;
   }
   const operations = new Set(operationsOf(run, finding));
   return failures.filter(({ operation }) =>

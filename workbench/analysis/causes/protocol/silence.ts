@@ -3,7 +3,12 @@
  *
  * @module
  */
-import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
+import {
+  inHistoryOrder,
+  plain,
+  say,
+  type Step,
+} from "@glomers/checkers/findings";
 import { times } from "@glomers/common";
 import { type JournalMessage } from "../journal_view.ts";
 import { deliveredFact, deliveredStep } from "../steps.ts";
@@ -18,7 +23,7 @@ import {
   typeOf,
 } from "./bug.ts";
 import { deadlineOf, type FailureAt } from "./failures.ts";
-import { silenceAround } from "./hangs.ts";
+import { type Silence, silenceAround } from "./hangs.ts";
 import { misaddressed } from "./misaddressed.ts";
 import { type Traffic } from "./traffic.ts";
 
@@ -32,7 +37,7 @@ export function findSilences(
 ): Bug[] {
   const unanswered = silences
     .filter((failure) => isNeglected(traffic, failure));
-  return largestFirst(unanswered, ({ root }) => root.message.type)
+  const bugs = largestFirst(unanswered, ({ root }) => root.message.type)
     .flatMap((failures) => {
       const [failure] = failures;
       const { message, lastReply } = failure.root;
@@ -41,15 +46,25 @@ export function findSilences(
       // A setup request such as `init` aborts the run if it is not answered,
       // and another finding already reports that.
       if (failure.operation === undefined) return [];
-      const bug = noReply(traffic, message);
+      const silence = silenceAround(traffic, message);
+      const bug = noReply(traffic, message, silence);
       const isDirect = message === failure.request;
       const steps = inHistoryOrder([
+        ...silence && silence.first !== message
+          ? [receiptStep(silence.first)]
+          : [],
         ...failureSteps(failure),
         ...isDirect ? [] : [receiptStep(message)],
         ...lastReply === undefined ? [] : [lastReplyStep(lastReply)],
       ]);
       return [{ ...bug, draft: { ...bug.draft, steps }, failures }];
     });
+  // A node that has stopped altogether has one bug for all types.
+  return [...Map.groupBy(bugs, ({ draft }) => plain(draft.headline)).values()]
+    .map((same) => ({
+      ...same[0],
+      failures: same.flatMap((bug) => bug.failures),
+    }));
 }
 
 /**
@@ -69,7 +84,11 @@ const lastReplyStep = (reply: JournalMessage): Step =>
     say`${reply.to} received ${describeReply(reply)} from ${reply.from}.`,
   );
 
-function noReply(traffic: Traffic, request: JournalMessage): Bug {
+function noReply(
+  traffic: Traffic,
+  request: JournalMessage,
+  silence: Silence | undefined,
+): Bug {
   const { delivered, isEverAnswered } = traffic.answersTo(request.type);
   const unanswered = isEverAnswered
     ? delivered.filter((message) => traffic.journal.isUnanswered(message))
@@ -82,7 +101,6 @@ function noReply(traffic: Traffic, request: JournalMessage): Bug {
   const outcome = isEverAnswered
     ? `, and ${count} of these got no reply`
     : " and never answered";
-  const silence = silenceAround(traffic, request);
   // One missing reply, or a type that no node answers, need not be a hang.
   const hang = silence && silence.count > 1 && (isEverAnswered || !silence.type)
     ? silence
@@ -96,7 +114,7 @@ function noReply(traffic: Traffic, request: JournalMessage): Bug {
         }`
         : say`${request.to} stopped answering${
           hang.type ? ` \`${hang.type}\`` : ""
-        } at ${hang.since}`,
+        } at ${(hang.first.ended / 1000).toFixed(3)} s`,
       ...hang && {
         remarks: [
           say`${request.to} answered none of the ${hang.count} ${

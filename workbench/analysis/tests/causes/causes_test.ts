@@ -7,10 +7,10 @@ import { claimArguments, lessons } from "@glomers/lessons";
 import { diagnosed } from "@glomers/test-support/runs";
 
 /** The first cause of each failing claim. */
-const expected: Readonly<Record<string, readonly string[]>> = {
+const expected: Readonly<Record<string, readonly (string | undefined)[]>> = {
   "echo/1_no_answer": ["no-answer"],
   "broadcast/1_tell_all": ["never-repeated", "never-repeated"],
-  "broadcast/2_until_heard": ["forgotten", "overload"],
+  "broadcast/2_until_heard": ["forgotten", undefined],
 };
 
 for (const [name, causes] of Object.entries(expected)) {

@@ -84,6 +84,36 @@ Deno.test("waits: a TypeScript handler is found at its await, or else by its own
   ]);
 });
 
+Deno.test("waits: a hang that the workload allows is a note", async () => {
+  const source = `export default (node) => {
+    const values = [];
+    node.serve("broadcast", {
+      topology: () => ({ type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages: values }),
+      async broadcast({ message }) {
+        if (values.push(message) > 2) await new Promise(() => {}); // hangs
+        return { type: "broadcast_ok" };
+      },
+    });
+  }`;
+  using folder = folderWith({ "node.ts": source });
+  const program = join(folder.path, "node.ts");
+  const run = parseSimulateOptions(
+    [...FLAGS.replace("echo", "broadcast").split(" "), "--program", program],
+  );
+  await using pool = new SeedPool({
+    programs: [program],
+    size: 1,
+    timeout: 60,
+  });
+  const { valid, result } = await pool.run({ run, storePath: folder.path });
+  const lines = result?.notes.flatMap((note) => note.split("\n")) ?? [];
+  assert.equal(valid, true);
+  assert.deepEqual(named(lines, source), [
+    "n0 waits for a promise at hangs (several times).",
+  ]);
+});
+
 const PYTHON_START = `#!/usr/bin/env python3
 import asyncio, json, queue, sys, threading, time
 def initialize():

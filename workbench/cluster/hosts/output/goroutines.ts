@@ -56,7 +56,7 @@ function reasonOf(goroutine: Goroutine): string {
   if (calls(goroutine, /^sync\.\(\*WaitGroup\)/)) return "a WaitGroup";
   if (calls(goroutine, /^sync\.\(\*Cond\)/)) return "a condition";
   if (calls(goroutine, /^sync\.\(\*(?:RW)?Mutex\)/)) return "a lock";
-  if (state.startsWith("chan send")) return "room in a channel";
+  if (state.startsWith("chan send")) return "a receiver on a channel";
   if (/^chan|^select/.test(state)) return "a channel";
   return state === "sleep" ? "a sleep to end" : "its turn to run";
 }
@@ -84,9 +84,11 @@ export function waitingGoroutines(dump: string): Wait[] {
     const frames = ownLocations(goroutine.frames);
     // An idle loop sleeps or receives. But if nothing reads stdin, it may be stuck.
     const mayBeIdle = waitsFor === "a sleep to end" ||
-      reader !== undefined && !/lock|room|reply/.test(waitsFor);
+      reader !== undefined && !/lock|receiver|reply/.test(waitsFor);
+    const isBackground = !isHandler(goroutine) &&
+      (reader !== undefined || goroutine.id > 1);
     const isLeftOut = goroutine === reader || frames.length === 0 ||
-      mayBeIdle && !isHandler(goroutine) && (reader || goroutine.id > 1);
-    return isLeftOut ? [] : [{ waitsFor, frames }];
+      mayBeIdle && isBackground;
+    return isLeftOut ? [] : [{ waitsFor, isBackground, frames }];
   });
 }

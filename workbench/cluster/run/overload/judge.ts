@@ -260,11 +260,10 @@ function adviseOnLoad(calm: QueueRecord, idle: QueueRecord): string {
 function draftOf(
   type: FindingType,
   headline: string,
-  [first, ...others]: readonly string[],
+  sentences: readonly string[],
 ): Draft {
   return describedDraft(type, {
     headline: [headline],
-    cause: { type, text: [first] },
-    remarks: others.map((sentence) => [sentence]),
-  }, `${headline}. ${[first, ...others].join(" ")}`);
+    remarks: sentences.map((sentence) => [sentence]),
+  }, `${headline}. ${sentences.join(" ")}`);
 }

@@ -79,7 +79,8 @@ export function highestUse(
   queues: Queues,
   { from = 0, until = Infinity }: Period,
 ): Use {
-  let highest = { id: queues.keys().next().value ?? "", share: 0 };
+  const [first = ""] = queues.keys();
+  let highest = { id: first, share: 0 };
   const length = Math.min(WINDOW, until - from);
   for (const [id, seconds] of queues) {
     let work = 0;

@@ -1,4 +1,4 @@
-"""Lists the threads and tasks that hold up a request, with the lines at which they wait."""
+"""Lists the threads and tasks that hold up a request, and where they wait."""
 
 from __future__ import annotations
 
@@ -58,10 +58,11 @@ def _describe(stack: list[FrameType]) -> dict | None:
     if "_read" in callees or "run_forever" in callees:
         return None
     reason = _REASONS.get(callees[-1] if callees else "", "a future")
-    if reason not in (_LOCK, _ROOM) and not any(map(_has_request, stack)):
+    is_background = not any(map(_has_request, stack))
+    if is_background and reason not in (_LOCK, _ROOM):
         return None
     frames = [{"file": f.f_code.co_filename, "line": f.f_lineno} for f in own]
-    return {"waitsFor": reason, "frames": frames}
+    return {"waitsFor": reason, "isBackground": is_background, "frames": frames}
 
 
 def find_waits() -> bytes:
