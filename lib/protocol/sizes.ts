@@ -8,7 +8,7 @@ import { ErrorCode, RpcError } from "./errors.ts";
 import { stringify } from "./json.ts";
 
 /** The size of the largest value that the solutions accept, in bytes. */
-export const MAX_VALUE_BYTES = 32_000_000;
+const MAX_VALUE_BYTES = 32_000_000;
 /** The size of the largest batch of several values, in bytes. */
 export const MAX_BATCH_BYTES = 4_000_000;
 

@@ -17,6 +17,7 @@ import {
 } from "@glomers/test-support/evidence";
 import { type Finding } from "@glomers/checkers/findings";
 import { damageOf, type Explanation } from "@glomers/analysis/explanation";
+import { isAboutQueues } from "@glomers/cluster";
 import { explainFailure } from "@glomers/search/explain";
 import { type Seeds } from "@glomers/search";
 
@@ -107,7 +108,10 @@ export function verifyExplained(
 ): Tally {
   const { history, events } = outcome;
   const findings = findingsIn(outcome);
-  if (outcome.result.valid === false && !explanation?.timeline.length) {
+  // An overload consists of too many messages for a path.
+  const needsPath = outcome.result.valid === false &&
+    !findings.slice(0, 1).some(isAboutQueues);
+  if (needsPath && !explanation?.timeline.length) {
     return failedTally(title, "The failure has no path.");
   }
   if (explanation === undefined) {
