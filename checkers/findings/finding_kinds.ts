@@ -429,7 +429,7 @@ export const anomalyNames = {
     "No order of the transactions explains what their writes found",
   ),
   "unexplained-null": safety(
-    "missing value",
+    "unexplained absence",
     "Transactions delete keys, and no order of the deletes explains the results of the reads.",
     "No order of the deletes explains the reads",
   ),

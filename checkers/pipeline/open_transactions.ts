@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { canonicalJson } from "@glomers/common";
+import { canonicalJson, counted } from "@glomers/common";
 import { findingsOf } from "../findings/from_prose.ts";
 import { withoutOtherViolations } from "../findings/isolation_table.ts";
 import { type CheckResult } from "../findings/result.ts";
@@ -17,10 +17,23 @@ import {
   type Pair,
   pairs,
 } from "../history/history.ts";
+import { checkpoint } from "../history/util/checkpoint.ts";
+import { show } from "../reading/formats/format.ts";
 import {
   stepsIn,
   type TransactionStep,
 } from "../reading/normalize/rules/steps.ts";
+
+/** The maximum number of assumed writes that the note names. */
+const MAX_NAMED = 5;
+
+/** How the test writes. */
+interface Habits {
+  /** Whether the transactions append to lists. */
+  readonly isList: boolean;
+  /** Whether some retry has reused the values of a failed transaction. */
+  readonly hasRetries: boolean;
+}
 
 /** A committed transaction that may have read from an open one. */
 interface Reader extends Required<Pair> {
@@ -53,22 +66,77 @@ function writesSeenBy(
     : [["w", key, value]];
 }
 
-function readersAfter(open: Op, history: History, isList: boolean): Reader[] {
-  const all = pairs(history);
-  // A retry may reuse the values of a failed transaction, so those are not known.
-  const known = new Set(
-    all.filter(({ complete }) => complete?.type !== "fail")
-      .flatMap(({ invoke }) => stepsIn(invoke.value))
-      .filter(([name, , value]) => name !== "r" && value !== null)
-      .map((step) => canonicalJson(step)),
+/**
+ * Returns a test for the writes that an open transaction can have made. It cannot
+ * have made one that another transaction or another key accounts for.
+ */
+function possibleWrites(
+  all: readonly Pair[],
+  hasRetries: boolean,
+): (write: TransactionStep) => boolean {
+  /** For each write, whether a retry may repeat it. */
+  const mayRepeat = new Map<string, boolean>();
+  /** The failed writes of each client since its last other outcome. */
+  const failures = new Map<Op["process"], string[]>();
+  const keyOfValue = new Map<string, string>();
+  let sharesValues = false;
+  for (const { invoke: { process, value: steps }, complete } of all) {
+    checkpoint();
+    const isFailed = complete?.type === "fail";
+    const failed = failures.get(process) ?? [];
+    for (const write of stepsIn(steps)) {
+      const [name, key, value] = write;
+      if (name === "r" || value === null) continue;
+      const text = canonicalJson(write);
+      mayRepeat.set(text, isFailed && mayRepeat.get(text) !== false);
+      if (isFailed) failed.push(text);
+      const [keyText, valueText] = [canonicalJson(key), canonicalJson(value)];
+      sharesValues ||= (keyOfValue.get(valueText) ?? keyText) !== keyText;
+      keyOfValue.set(valueText, keyText);
+    }
+    failures.set(process, isFailed || !complete ? failed : []);
+  }
+  const retried = new Set(
+    all.filter(({ complete }) => !complete)
+      .flatMap(({ invoke }) => failures.get(invoke.process) ?? []),
   );
+  // A test may also number the values of each key on their own.
+  const areUnique = !sharesValues && new Set(keyOfValue.values()).size > 1;
+  return (write) => {
+    const text = canonicalJson(write);
+    return mayRepeat.has(text)
+      ? mayRepeat.get(text)! && (hasRetries || retried.has(text))
+      : !(areUnique && keyOfValue.has(canonicalJson(write[2])));
+  };
+}
+
+function readersAfter(
+  open: Op,
+  history: History,
+  { isList, hasRetries }: Habits,
+): Reader[] {
+  const all = pairs(history);
+  const isPossible = possibleWrites(all, hasRetries);
   return all.flatMap(({ invoke, complete }) => {
+    checkpoint();
     if (complete?.type !== "ok" || complete.index < open.index) return [];
     const needs = stepsIn(complete.value)
       .flatMap((step) => writesSeenBy(step, isList))
-      .filter((write) => !known.has(canonicalJson(write)));
+      .filter(isPossible);
     return needs.length > 0 ? [{ invoke, complete, needs }] : [];
   });
+}
+
+function describeAssumed(writes: readonly TransactionStep[]): string {
+  const named = writes.slice(0, MAX_NAMED)
+    .map(([, key, value]) => `${show(value)} to key ${show(key)}`);
+  const more = writes.length - named.length;
+  return "The history ends during transactions whose steps are unknown. It is " +
+    `valid only if they wrote ${named.join(", ")}` +
+    `${
+      more > 0 ? ` and ${counted(more, "more value")}` : ""
+    }, which is assumed. ` +
+    "To check those reads, let the test finish its transactions.";
 }
 
 const withChanges = (
@@ -82,18 +150,16 @@ const withChanges = (
 /**
  * Returns Valid if the history is valid with some steps of the open transactions,
  * and Invalid only if it is so without every read that they may have affected.
- *
- * @param isList whether the transactions append to lists
  */
 export function checkWithOpenTransactions(
   history: History,
   check: (history: History) => CheckResult,
-  isList: boolean,
+  habits: Habits,
 ): CheckResult {
   const result = check(history);
   const open = firstOpen(history);
   if (open === undefined) return result;
-  const readers = readersAfter(open, history, isList);
+  const readers = readersAfter(open, history, habits);
   if (readers.length === 0) return result;
   if (result.valid !== false) return withoutOtherViolations(result);
 
@@ -121,7 +187,11 @@ export function checkWithOpenTransactions(
         new Map([[open.index, { value: [...writes.values()] }]]),
       ),
     );
-    if (explained.valid === true) return withoutOtherViolations(explained);
+    if (explained.valid === true) {
+      const note = describeAssumed([...writes.values()]);
+      const notes = [...explained.notes ?? [], note];
+      return withoutOtherViolations({ ...explained, notes });
+    }
   }
   return unknownResult(
     "ambiguous-input",

@@ -46,6 +46,13 @@ export function takeStepReports(
   const line = lineOf(operation);
   const decode = (step: unknown) =>
     isRecord(step) ? decoder.decodeRequest(step, "step", line) : undefined;
+  const tookEffect = (step: unknown): boolean =>
+    isRecord(step)
+      ? Boolean(countIn(cellsIn(step, mapping).rows))
+      : Array.isArray(step) && step[0] === "w";
+  // If a whole transaction got no reply, all of its counts may be unset.
+  const hasCounts = outcome === "ok" ||
+    steps === result && steps.some(tookEffect);
   const reports: Report[] = [];
   const refused = new Set<number>();
   for (const [i, step] of steps.entries()) {
@@ -62,9 +69,9 @@ export function takeStepReports(
     if (!isCounted && mayBeUnset(f, cells)) delete cells.rows;
     const returnsFalse = ([path, value]: [string, unknown]): boolean =>
       decoder.roleOf(path) === "output" && (value === false || value === 0);
-    const isRefused = outcome === "ok" && (countIn(cells.rows) === 0 ||
-      requiresAbsence(cells["if-absent"]) === true &&
-        Object.entries(fields).some(returnsFalse));
+    const isRefused = hasCounts && countIn(cells.rows) === 0 ||
+      outcome === "ok" && requiresAbsence(cells["if-absent"]) === true &&
+        Object.entries(fields).some(returnsFalse);
     const place = { key, step: i - refused.size };
     reports.push({
       f,

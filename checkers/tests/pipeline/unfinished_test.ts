@@ -124,3 +124,31 @@ Deno.test("a read is not blamed for what an open transaction may have written, r
   ];
   assert.equal(await verdictOn(appended, undefined, "list-append"), true);
 });
+
+Deno.test("an open transaction excuses no value that another key or transaction accounts for", async () => {
+  const readsX = (value: number) => whole(2, "ok", ["r", "x", value]);
+  const unique = whole(0, "ok", ["w", "x", 3], ["w", "y", 4]);
+  assert.equal(await verdictOn([OPEN, ...unique, ...readsX(4)]), false);
+  const perKey = [...unique, ...whole(0, "ok", ["w", "z", 3])];
+  assert.equal(await verdictOn([OPEN, ...perKey, ...readsX(4)]), true);
+
+  const aborted = [OPEN, ...written, ...whole(1, "fail", ["w", "x", 4])];
+  assert.equal(await verdictOn([...aborted, ...readsX(4)]), false);
+  const retry = ["fail", "ok"].flatMap((type) => whole(3, type, ["w", "y", 8]));
+  assert.notEqual(await verdictOn([...retry, ...aborted, ...readsX(4)]), false);
+});
+
+Deno.test("a write that is assumed is named", async () => {
+  const notesAfter = async (value: number) => {
+    const events = [...written, OPEN, ...whole(2, "ok", ["r", "x", value])];
+    const history = await readHistory(chunksOf(jsonLines(events)));
+    return `${check(history, "rw-register").notes}`;
+  };
+  assert.match(await notesAfter(4), /only if they wrote 4 to key "x"/);
+  assert.doesNotMatch(await notesAfter(3), /only if they wrote/);
+});
+
+Deno.test("transactions without steps are not said to have one", async () => {
+  const history = await readHistory(chunksOf(jsonLines(whole(0, "ok"))));
+  assert.doesNotMatch(`${check(history, "rw-register").notes}`, /one step/);
+});

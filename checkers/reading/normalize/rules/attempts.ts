@@ -9,6 +9,10 @@ import { completionOf, invocationOf } from "../records/recording.ts";
 import { identityOf } from "../values.ts";
 import { possibleCommits, stepsIn, type TransactionStep } from "./steps.ts";
 
+/** The beginning of the note for a history whose retries reuse their values. */
+export const RETRY_NOTE =
+  "A failed transaction shares a written value with another attempt";
+
 /** A value that a failed transaction wrote to a key. */
 interface FailedWrite {
   /** The position of the first failed transaction that wrote it. */
@@ -83,8 +87,7 @@ function removeRepeatedWrites(context: RuleContext, assume: Assume): void {
     operation.argument = own;
     operation.result = undefined;
     assume(
-      "A failed transaction shares a written value with another attempt. " +
-        "Reads of the value are attributed to that attempt.",
+      `${RETRY_NOTE}. Reads of the value are attributed to that attempt.`,
       operation,
     );
   }

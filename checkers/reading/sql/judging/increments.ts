@@ -60,16 +60,9 @@ interface Copy {
   readonly until: number;
 }
 
-const lastingWrites = ({ writes }: Row): Statement[] =>
-  writes.filter((write) => !isRolledBack(write));
-
-/** An INSERT that was rolled back may be an upsert of a row older than the log. */
-const startsWithInsert = (row: Row): boolean =>
-  wasCreated({ ...row, writes: lastingWrites(row) });
-
 /** Returns the values that a row may have had, in the order of their writes. */
 function copiesIn(row: Row, { storedBy, hasRealTime }: Reading): Copy[] {
-  const writes = lastingWrites(row);
+  const writes = row.writes.filter((write) => !isRolledBack(write));
   const commits = hasRealTime ? writes.filter(isCommitted) : [];
   const firstEnds = [...commits.map(transactionEnd), Infinity];
   for (let i = commits.length - 1; i >= 0; i--) {
@@ -89,7 +82,7 @@ function copiesIn(row: Row, { storedBy, hasRealTime }: Reading): Copy[] {
       transactionEnd(write),
     )
   );
-  if (startsWithInsert(row)) return copies;
+  if (wasCreated(row)) return copies;
   const isKnown = row.unexplained.length === 0 && !row.isStartAssumed;
   const initial = isKnown ? numberOf(row.initial) : NaN;
   return [copyOf(initial, -Infinity, -Infinity), ...copies];
@@ -175,7 +168,7 @@ function findSurplus(
     ).sort((a, b) => a.end - b.end);
     if (increments.length === 0) continue;
     const copies = copiesIn(row, reading);
-    const hasOpenStart = !startsWithInsert(row) &&
+    const hasOpenStart = !wasCreated(row) &&
       Number.isNaN(copies[0].value);
     if (!explainsBases(copies, increments, hasOpenStart, reading)) {
       return undefined;

@@ -179,9 +179,14 @@ function settleStart(row: Row, initial: unknown): void {
 const lastOf = ({ transaction }: Statement): Statement =>
   transaction[transaction.length - 1];
 
-/** Checks whether an INSERT succeeded before any DELETE began. */
+/**
+ * Checks whether an INSERT succeeded before any DELETE began. One that was rolled
+ * back does not count, because it may be an upsert of a row older than the log.
+ */
 export function wasCreated({ writes }: Row): boolean {
-  const first = writes.find((write) => isInsert(write) || isDelete(write));
+  const first = writes.find((write) =>
+    (isInsert(write) || isDelete(write)) && !isRolledBack(write)
+  );
   return first !== undefined && isInsert(first);
 }
 

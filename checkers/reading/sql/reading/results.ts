@@ -71,11 +71,11 @@ export function readResults(all: readonly Statement[], context: Context): void {
       request.value ?? request.input ?? response?.value ?? null,
     );
   }
-  readCounts(all.filter(isSuccessfulAccess), context);
   const reads = all.filter(({ kind, request }) =>
     kind === "read" && !isNothing(request.key)
   );
   const results = resultsOf(reads, context);
+  readCounts(all.filter(isSuccessfulAccess), results.at(0)?.field, context);
   const written = new WrittenValues(writes);
   refuseParameters(writes, reads);
   if (context.mapping.meaningOf(ANY_WORD, "result") === "stored") {
@@ -135,8 +135,10 @@ function refuseParameters(
   );
 }
 
+/** @param resultField the field of the reads' results, which is not their count */
 function readCounts(
   accesses: readonly Statement[],
+  resultField: string | undefined,
   { mapping }: Context,
 ): void {
   const writes = accesses.filter(({ kind }) => kind === "write");
@@ -157,6 +159,7 @@ function readCounts(
       : isTag(response?.output);
     const fields = isReply ? { ...unused, [output]: response?.output } : unused;
     const cells = cellsIn(fields, mapping);
+    if (kind === "read" && cells.rows?.field === resultField) delete cells.rows;
     row.count = cells.rows && countOf(cells.rows, row);
     // Python's sqlite3 counts the rows of RETURNING only once they are fetched.
     if (row.count === 0 && kind === "write" && hasReturnedRow(row)) {
@@ -239,14 +242,17 @@ function countOf(
   );
 }
 
+const isRowsField = (field: string): boolean =>
+  ROWS_FIELD.test(fold(nameInPath(field)));
+
 const holdsRows = (field: string, cell: unknown): boolean =>
   (isCollection(cell) || typeof cell === "string" && PRINTED_ROW.test(cell)) &&
-  ROWS_FIELD.test(fold(nameInPath(field)));
+  isRowsField(field);
 
 /** Prefers the values that a recorder has extracted to the driver's rows. */
 function resultsOf(
   reads: readonly Statement[],
-  { saw, log }: Context,
+  { saw, log, mapping }: Context,
 ): Result[] {
   const results = reads.map((read): Result => {
     const { response = {} } = read;
@@ -260,8 +266,14 @@ function resultsOf(
     };
   });
   if (results.some(({ cell }) => !isZeroValue(cell))) return results;
+  // A read by key returns at most one row, so any other number is not a count.
+  const isResult = (name: string, cell: unknown): boolean =>
+    holdsRows(name, cell) ||
+    isRowsField(name) && !isBlank(cell) && mapping.roleOf(name) === undefined &&
+      !isTag(cell) && !/^(0|1|true|false)$/i.test(looseText(cell)) &&
+      !NO_COUNT.test(looseText(cell));
   const [field] = reads.values().flatMap(({ response: { unused = {} } = {} }) =>
-    Object.keys(unused).filter((name) => holdsRows(name, unused[name]))
+    Object.keys(unused).filter((name) => isResult(name, unused[name]))
   );
   if (field === undefined) return results;
   log.apply(

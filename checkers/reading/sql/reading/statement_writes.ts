@@ -5,6 +5,7 @@
  */
 import { type Statement } from "./words.ts";
 import { type Report } from "../../observations/reports.ts";
+import { isBlank } from "../../normalize/values.ts";
 import { canonicalJson } from "@glomers/common";
 import { checkpoint } from "../../../history/util/checkpoint.ts";
 
@@ -12,17 +13,26 @@ import { checkpoint } from "../../../history/util/checkpoint.ts";
 export function statementReports(
   all: readonly Statement[],
 ): Map<Statement, Report> {
+  const keyOf = ({ request }: Statement): string =>
+    canonicalJson(request.key ?? null);
   const versionOf = ({ request, value }: Statement): string =>
     canonicalJson([request.key ?? null, value]);
   let mentions: Map<string, Statement[]> | undefined;
+  let byKey: Map<string, Statement[]> | undefined;
+  const hasKnownStart = (row: Statement): boolean => {
+    const [first] = (byKey ??= Map.groupBy(all, keyOf)).get(keyOf(row))!;
+    return first.outcome === "ok" &&
+      (first.kind === "read" || /^insert$/i.test(first.f));
+  };
   const reports = new Map<Statement, Report>();
   for (const row of all) {
     checkpoint();
     const { f, cells, responseLine: line } = row;
     if (cells === undefined) continue;
     const isRefused = row.count === 0;
+    // A row whose first value is not in the log may well have started at 0.
     const isNewValue = (): boolean =>
-      Boolean(row.value) &&
+      (Boolean(row.value) || !isBlank(row.value) && hasKnownStart(row)) &&
       (mentions ??= Map.groupBy(all, versionOf)).get(versionOf(row))?.length ===
         1;
     reports.set(row, { f, cells, line, isRefused, hasReply: true, isNewValue });

@@ -1,0 +1,194 @@
+/** Tests what the recorders' inserts, updates, deletes and keys prove. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { Random } from "@glomers/common/random";
+import { needs } from "@glomers/test-support";
+import { chunksOf } from "@glomers/test-support/histories";
+import { folderWith } from "@glomers/test-support/system";
+import {
+  recorder,
+  type Transaction,
+  transactions,
+} from "../../../examples/recorder/recorder.ts";
+import { guessModel } from "../../pipeline/guess.ts";
+import { check, readHistory } from "../../mod.ts";
+
+const EXAMPLES = new URL("../../../examples/recorder/", import.meta.url);
+
+type Body = (transaction: Transaction) => unknown;
+
+/** Records transactions in order. Those in one list overlap. */
+async function record(...rounds: (Body | Body[])[]): Promise<string> {
+  using folder = folderWith({});
+  const path = `${folder.path}/history.jsonl`;
+  const transact = transactions(recorder(path));
+  let process = 0;
+  for (const round of rounds) {
+    await Promise.all(
+      [round].flat().map((body) =>
+        transact(process++, (t) => Promise.resolve(t).then(body))
+      ),
+    );
+  }
+  return Deno.readTextFileSync(path);
+}
+
+async function resultOf(text: string, options = {}) {
+  return check(await readHistory(chunksOf(text)), "rw-register", options);
+}
+
+const verdictOn = async (...rounds: (Body | Body[])[]) =>
+  (await resultOf(await record(...rounds))).valid;
+
+const insert: Body = (t) => t.insert("x");
+const update: Body = (t) => t.update("x");
+const remove: Body = (t) => t.delete("x");
+const missed = (body: Body, byKey = true): Body => (t) => {
+  body(t);
+  t.unchanged("x", { byKey });
+};
+
+Deno.test("a duplicate key, a double delete and a revived row are invalid", async () => {
+  assert.equal(await verdictOn(insert, insert), false);
+  assert.equal(await verdictOn(insert, remove, remove), false);
+  assert.equal(await verdictOn(insert, remove, update), false);
+  assert.equal(await verdictOn(insert, update, remove, insert), true);
+});
+
+Deno.test("a count of 0 is evidence only if the key was the only condition", async () => {
+  assert.equal(await verdictOn(insert, missed(update)), false);
+  assert.equal(await verdictOn(insert, remove, missed(insert)), false);
+  assert.equal(await verdictOn(insert, missed(update, false)), true);
+  assert.equal(
+    await verdictOn(insert, missed(insert), remove, missed(remove)),
+    true,
+  );
+});
+
+Deno.test("a delete proves nothing in a test that only calls write", async () => {
+  assert.equal(await verdictOn((t) => t.write("x"), remove, remove), true);
+});
+
+Deno.test("an indeterminate transaction did not write where it counted no row", async () => {
+  const timesOut: Body = (t) => {
+    missed(insert)(t);
+    t.insert("y");
+    throw new Error("timeout");
+  };
+  const reads = (x: number): Body => (t) =>
+    t.search(["x", "y"], [["x", x], ["y", 3]]);
+  assert.equal(await verdictOn(insert, timesOut, reads(1)), true);
+  assert.equal(await verdictOn(insert, timesOut, reads(2)), false);
+});
+
+Deno.test("a serial database is never blamed, whichever calls a test uses", async () => {
+  for (let seed = 0; seed < 40; seed++) {
+    const random = new Random(`recorded rows ${seed}`);
+    const keys = [0, 1, 2];
+    const rows = new Map<number, number | null>(
+      seed % 2 === 0 ? keys.map((key) => [key, null]) : [],
+    );
+    const run: Body = (t) => {
+      for (let step = 0; step < 3; step++) {
+        const key = random.pick(keys);
+        const f = random.pick(
+          ["search", "write", "insert", "update", "delete"] as const,
+        );
+        if (f === "search") {
+          t.search(keys, rows);
+          continue;
+        }
+        const version = t[f](key);
+        if (f !== "write" && rows.has(key) === (f === "insert")) {
+          t.unchanged(key, { byKey: seed % 3 > 0 });
+        } else if (version === undefined) rows.delete(key);
+        else rows.set(key, version);
+      }
+    };
+    const valid = await verdictOn(run, [run, run], [run, run, run], run);
+    assert.notEqual(valid, false, `seed ${seed}`);
+  }
+});
+
+Deno.test("write skew on rows that start with NULL is unknown, with the remedy", async () => {
+  const looks: Body = (t) => t.search([0, 1], []);
+  const leaves = (guard: number): Body => (t) => {
+    looks(t);
+    t.delete(guard);
+  };
+  const skew = await record([leaves(0), leaves(1)]);
+  const { valid, findings } = await resultOf(skew);
+  assert.equal(valid, "unknown");
+  assert.match(`${findings?.[0].details}`, /Insert the first rows/);
+  assert.equal((await resultOf(skew, { initial: null })).valid, true);
+  assert.equal(await verdictOn([leaves(0), looks], looks), true);
+  const adoptsChild: Body = (t) => {
+    t.read(0, null);
+    t.write(1);
+  };
+  assert.equal(await verdictOn([leaves(0), adoptsChild]), "unknown");
+});
+
+const KEYS = [[1, "a"], "00000000-0000-0000-0000-000000000005", 7];
+const STEPS = [
+  ["r", KEYS[0], 4],
+  { f: "insert", key: KEYS[1], value: 1, if_absent: true, rows_by_key: 1 },
+  { f: "update", key: KEYS[0], value: 2, rows_by_key: 0 },
+  { f: "delete", key: KEYS[2], value: null, rows_by_key: 1 },
+];
+const stepsIn = (text: string): unknown =>
+  JSON.parse(text.split("\n")[1]).value;
+
+Deno.test("the TypeScript recorder compares keys by value, and refuses others at once", async () => {
+  const text = await record((t) => {
+    t.search([[1, "a"]], [[[1n, "a"], 4n]]);
+    t.insert(KEYS[1]);
+    t.update([1, "a"]);
+    t.unchanged([1, "a"], { byKey: true });
+    t.delete(7n);
+    for (const key of [undefined, NaN, new Map(), new Date(NaN)]) {
+      assert.throws(() => t.write(key), /cannot be recorded/);
+    }
+  });
+  assert.deepEqual(stepsIn(text), STEPS);
+  assert.equal(guessModel([JSON.parse(text.split("\n")[1])]), "rw-register");
+  const dated = await record((t) =>
+    t.search([new Date(0)], [[new Date(0), 1]])
+  );
+  assert.deepEqual(stepsIn(dated), [["r", "1970-01-01T00:00:00.000Z", 1]]);
+});
+
+const PYTHON = `
+import datetime, decimal, sys, uuid
+from recorder import Recorder, plain
+
+def run(t):
+    t.search([(1, "a")], {(decimal.Decimal("1.0"), "a"): decimal.Decimal(4)})
+    t.insert(uuid.UUID(int=5))
+    t.update((1, "a"))
+    t.unchanged([1, "a"], by_key=True)
+    t.delete(7)
+    try:
+        t.write(object())
+    except TypeError:
+        return
+    assert False
+
+assert Recorder(sys.argv[1]).transact(0, run)
+at = datetime.datetime.fromisoformat
+assert plain(at("2030-01-02T10:00+01:00")) == plain(at("2030-01-02T09:00+00:00"))
+assert plain(datetime.date(2030, 1, 2)) == "2030-01-02"
+`;
+
+Deno.test(
+  "the Python recorder notes the same keys and counts",
+  needs("python3", "slow"),
+  () => {
+    using folder = folderWith({});
+    const path = `${folder.path}/history.jsonl`;
+    const args = ["-B", "-c", PYTHON, path];
+    const { status, stderr } = spawnSync("python3", args, { cwd: EXAMPLES });
+    assert.equal(status, 0, `${stderr}`);
+    assert.deepEqual(stepsIn(Deno.readTextFileSync(path)), STEPS);
+  },
+);
