@@ -27,6 +27,7 @@ import { type InterpretedHistory } from "./records/interpret.ts";
 import { type RecordParts } from "./records/parts.ts";
 import { isCompletion, operationOf } from "./records/recording.ts";
 import { isNothing, isRecord } from "./values.ts";
+import { checkpoint } from "../../history/util/checkpoint.ts";
 
 export interface EventOptions {
   /** The time to subtract from every event, in ns. */
@@ -58,10 +59,12 @@ type Core = Pick<
 /**
  * Builds the history. Records that are already standard events are reused
  * rather than copied.
+ *
+ * @param operations is emptied, so that the events can reuse its memory
  */
 export function buildHistory(
   { operations: recorded, timeline, style, hasRealTime }: InterpretedHistory,
-  operations: readonly RuleOperation[],
+  operations: RuleOperation[],
   options: EventOptions,
 ): History {
   const byPosition = new Array<RuleOperation | undefined>(recorded.length);
@@ -76,6 +79,7 @@ export function buildHistory(
     recorded.length,
   );
   const timed = new Map<number, unknown>();
+  operations.length = 0;
 
   for (let position = 0; position < timeline.events.length; position++) {
     const event = timeline.events[position];
@@ -84,6 +88,7 @@ export function buildHistory(
     const index = timeline.indices?.[position] ?? position;
     const time = timeline.times[position] - options.origin;
     const operation = byPosition[id];
+    if (isCompletion(event)) byPosition[id] = undefined;
     if (accesses?.length && !isCompletion(event)) {
       timed.set(events.length, accesses);
     }
@@ -137,10 +142,12 @@ export function buildHistory(
   const { isKeyed } = options;
   const history = events.toArray();
   for (const [position, accesses] of timed) {
+    checkpoint();
     history[position] = { ...history[position], [TIMED_ACCESSES]: accesses };
   }
   if (options.names.size > 0) {
     for (const [position, event] of history.entries()) {
+      checkpoint();
       const name = options.names.get(event.process);
       if (name) {
         history[position] = withFields(event, { [CLIENT_NAME]: name }) as Op;

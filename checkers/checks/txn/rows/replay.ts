@@ -7,6 +7,7 @@
 import { momentOf, type RowProblem } from "./problem.ts";
 import { type Attribute, type Lookup } from "./table.ts";
 import { Moments } from "../solver/problem.ts";
+import { addTo, emptyLists } from "../solver/short_lists.ts";
 
 export type Obstacle =
   /** A lookup, with the transaction whose write it would have found instead. */
@@ -29,16 +30,16 @@ export class Replay {
 
   constructor({ level, attributes, lookups, hint }: RowProblem) {
     this.#moments = new Moments(level);
-    this.#lookups = Array.from(hint, () => []);
-    this.#writes = Array.from(hint, () => []);
+    this.#lookups = emptyLists(hint.length);
+    this.#writes = emptyLists(hint.length);
     this.#writers = attributes.map(() => []);
     this.#isCommitted = new Uint8Array(hint.length);
     for (const lookup of lookups) {
-      this.#lookups[momentOf(lookup, this.#moments)].push(lookup);
+      addTo(this.#lookups, momentOf(lookup, this.#moments), lookup);
     }
     for (const attribute of attributes) {
       for (const txn of attribute.states.keys()) {
-        this.#writes[txn].push(attribute);
+        addTo(this.#writes, txn, attribute);
       }
     }
   }

@@ -6,6 +6,7 @@
  * @module
  */
 // cspell:ignore Marchetti Spaccamela Nanni Rohnert
+import { addTo, emptyLists } from "./short_lists.ts";
 
 /** The requirement that one moment precede another. */
 export interface Precedence {
@@ -33,7 +34,7 @@ export class MomentOrder<Edge extends Precedence> {
     this.moments = initial.slice();
     this.place = new Int32Array(initial.length);
     initial.forEach((moment, i) => this.place[moment] = i);
-    this.#incoming = Array.from(initial, () => []);
+    this.#incoming = emptyLists(initial.length);
     this.#reachedBy = Array.from(initial, () => undefined);
   }
 
@@ -49,7 +50,7 @@ export class MomentOrder<Edge extends Precedence> {
       for (const moment of ancestors) this.#reachedBy[moment] = undefined;
       if (cycle !== undefined) return cycle;
     }
-    this.#incoming[to].push(edge);
+    addTo(this.#incoming, to, edge);
     return undefined;
   }
 

@@ -12,8 +12,9 @@ import { exists } from "@glomers/common/files";
 const MIN_EVENTS = 1_000_000;
 
 /** The shares of a limit at which garbage is collected, and that may then remain. */
-const NEARLY_FULL = 0.88;
-const MAX_REMAINING = 0.82;
+const PROCESS_SHARES = { nearlyFull: 0.88, maxRemaining: 0.82 };
+/** The heap can be fuller, because large buffers are allocated outside it. */
+const HEAP_SHARES = { nearlyFull: 0.96, maxRemaining: 0.93 };
 
 // Most checks end before they need these modules, which are slow to load.
 const v8 = () => globalThis.process.getBuiltinModule("node:v8");
@@ -40,6 +41,7 @@ export function collectGarbageIfLong(history: History | CompactHistory): void {
 interface Limit {
   readonly used: number;
   readonly size: number;
+  readonly shares: typeof HEAP_SHARES;
   readonly remedy: string;
 }
 
@@ -54,31 +56,36 @@ function procValue(file: string, pattern: RegExp): number {
     : NaN;
 }
 
-function limitAbove(share: number): Limit | undefined {
+function limitAbove(share: keyof Limit["shares"]): Limit | undefined {
   const { process } = globalThis;
   const heap = v8().getHeapStatistics();
   const variable = process.versions.deno ? "DENO_V8_FLAGS" : "NODE_OPTIONS";
   const limits: Limit[] = [{
     used: heap.used_heap_size,
     size: heap.heap_size_limit - YOUNG_GENERATION,
+    shares: HEAP_SHARES,
     remedy: `set ${variable}=--max-old-space-size=MEGABYTES`,
   }, {
     used: 1024 * procValue("status", /VmData:\s*(\d+)/),
     size: procValue("limits", /Max data size\s*(\d+)/),
+    shares: PROCESS_SHARES,
     remedy: "raise `ulimit -d`",
   }, {
     used: process.memoryUsage.rss(),
     size: process.constrainedMemory(),
+    shares: PROCESS_SHARES,
     remedy: "give the container more memory",
   }];
-  return limits.find(({ used, size }) => size > 0 && used > share * size);
+  return limits.find(({ used, size, shares }) =>
+    size > 0 && used > shares[share] * size
+  );
 }
 
 /** @throws {RunError} if the memory is nearly full even without garbage */
 export function requireMemory(): void {
-  if (limitAbove(NEARLY_FULL) === undefined) return;
+  if (limitAbove("nearlyFull") === undefined) return;
   collectGarbage();
-  const limit = limitAbove(MAX_REMAINING);
+  const limit = limitAbove("maxRemaining");
   if (limit === undefined) return;
   throw new RunError(
     `The history is too long for the ${
