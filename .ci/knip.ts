@@ -55,7 +55,7 @@ const SCRIPTS = [
   "dev/bench/peers/{baseline,minimal_simulator}.ts",
   "dev/test_support/runner/slowest.ts",
   "dev/tests/corpus/rewrite.ts",
-  "dev/tools/{databases,fuzz,oldest_deno,postgres_applications,take_pictures,typecheck}.ts",
+  "dev/tools/{databases,fuzz,oldest_deno,postgres_applications,released_libraries,take_pictures,typecheck}.ts",
   "dev/tools/compare/{main,solutions,check_process}.ts",
   "dev/tools/evidence/{main,show}.ts",
   "dev/tools/reference/{overtaking,record}.ts",

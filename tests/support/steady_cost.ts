@@ -9,7 +9,7 @@
  */
 import { takeWork } from "./work.ts";
 import assert from "node:assert/strict";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Body } from "@glomers/maelstrom";
 import { type Cluster } from "./cluster.ts";
 import { type Network, onDrawnNetworks, startLoad } from "./networks.ts";
@@ -132,7 +132,8 @@ async function assertSteady(
   }
 }
 
-const [name, folder = new URL("../../", import.meta.url).pathname] = Deno.args;
+const [name, folder = fileURLToPath(new URL("../../", import.meta.url))] =
+  Deno.args;
 const subject = SUBJECTS[name];
 const module = await import(pathToFileURL(`${folder}/${name}.ts`).href);
 const commandLines = ["", ...subject.flags ?? []];

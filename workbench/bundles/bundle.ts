@@ -126,14 +126,21 @@ function makeTemporaryFolder(): string {
   }
 }
 
+/** Matches what Deno says about a download that failed. */
+const NETWORK_ERROR =
+  /error sending request|Failed (?:caching npm package|loading https?:)|Bad response/i;
+
 /** @throws {RunError} if the build failed */
 function codeOf({ script, failure = "" }: Manifest): string {
   if (script !== undefined) return readFileSync(script, "utf8");
   const [reason] = failure.split("Stack backtrace:");
+  const advice = NETWORK_ERROR.test(reason)
+    ? "On first use, Deno downloads the bundler and the page's libraries from " +
+      "npm. Once you are online, run `glomers report` with the run's folder to " +
+      "write the report. "
+    : "";
   throw new RunError(
-    "Cannot bundle the page's code. On first use, Deno downloads the " +
-      "bundler and the page's libraries from npm. Once you are online, run " +
-      "`glomers report` with the run's folder to write the report. " +
+    `Cannot bundle the page's code. ${advice}` +
       `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
   );
 }

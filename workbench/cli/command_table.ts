@@ -62,6 +62,11 @@ const exerciseCommands: readonly UserCommand[] = [
     summary: "Print our solution, after a spoiler warning",
     load: () => import("./commands/exercises/solution.ts"),
   },
+  {
+    name: "refresh",
+    summary: "Bring a project's node library up to date",
+    load: () => import("./commands/exercises/refresh.ts"),
+  },
 ];
 
 /** The commands that most users need, in any folder. */

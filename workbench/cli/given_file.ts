@@ -6,7 +6,12 @@
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { isFile } from "@glomers/cluster/search-path";
-import { howToBuild, namesDeno, requireDeno } from "@glomers/cluster/system";
+import {
+  howToBuild,
+  namesDeno,
+  requireDeno,
+  startCommand,
+} from "@glomers/cluster/system";
 import { UsageError } from "@glomers/flags";
 
 /**
@@ -24,7 +29,7 @@ export function givenFile(path: string): string {
  * program requires Deno, this function also makes Deno available.
  *
  * @throws {UsageError} if the program does not exist or must be compiled first
- * @throws {RunError} if the program requires Deno and Deno is unavailable
+ * @throws {RunError} if the program requires Deno or Python, which is unavailable
  */
 export function givenProgram(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
@@ -37,5 +42,7 @@ export function givenProgram(path: string): string {
   const build = howToBuild(path);
   if (build !== undefined) throw new UsageError(build);
   if (namesDeno(file)) requireDeno(path);
+  // A missing interpreter is reported once, and not by every node.
+  else startCommand(file);
   return file;
 }

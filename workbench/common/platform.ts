@@ -15,9 +15,6 @@ const host = globalThis as {
 export const IS_WINDOWS: boolean = ["windows", "win32"]
   .includes(host.Deno?.build.os ?? host.process?.platform ?? "");
 
-/** The command for Python 3. On Windows, `python3` often opens the Microsoft Store. */
-export const PYTHON: string = IS_WINDOWS ? "python" : "python3";
-
 /** The script that starts glomers in a clone. */
 export const RUN_SCRIPT: string = IS_WINDOWS ? "run.cmd" : "run.sh";
 
@@ -34,6 +31,8 @@ export function fileUrl(path: string): string {
   const encoded = withSlashes(path).split("/").map(encodeURIComponent).join(
     "/",
   );
+  // The server of a network path is the host of its URL.
+  if (IS_WINDOWS && encoded.startsWith("//")) return `file:${encoded}`;
   return `file://${encoded.replace(/^(\w)%3A/, "/$1:")}`;
 }
 

@@ -15,6 +15,12 @@ export interface Shell {
   path(path: string): string;
   /** Formats a script's path as the first word of a command. */
   command(path: string): string;
+  /** Returns the command that enters a folder. */
+  changeFolder(path: string): string;
+  /** Joins commands that run one after the other. */
+  sequence(commands: readonly string[]): string;
+  /** Runs a command in a folder, and then returns to the current one. */
+  inFolder(path: string, command: string): string;
   /** Returns the command that gives a program a name, if the shells share one. */
   alias(name: string, command: string): string | undefined;
 }
@@ -35,6 +41,9 @@ export const POSIX_SHELL: Shell = {
     posixWord(
       !path.includes("/") || /^(-|\w+=)/.test(path) ? `./${path}` : path,
     ),
+  changeFolder: (path) => `cd ${posixWord(path)}`,
+  sequence: (commands) => commands.join(" && "),
+  inFolder: (path, command) => `(cd ${posixWord(path)} && ${command})`,
   alias: (name, command) => `alias ${name}=${posixWord(command)}`,
 };
 
@@ -80,6 +89,13 @@ export const WINDOWS_SHELLS: Shell = {
     const [, start = ".\\", rest] = /^(\w:\\|\\\\|\.\\)?(.*)/s.exec(path)!;
     return start + windowsPath(rest);
   },
+  // In cmd.exe, `cd` neither changes the drive nor enters a network path.
+  changeFolder: (path) =>
+    `${/^(\w:|\\\\)/.test(path) ? "pushd" : "cd"} ${windowsPath(path)}`,
+  // PowerShell 5.1 lacks `&&`, so each command gets a line.
+  sequence: (commands) => commands.join("\n  "),
+  inFolder: (path, command) =>
+    WINDOWS_SHELLS.sequence([`pushd ${windowsPath(path)}`, command, "popd"]),
   alias: () => undefined,
 };
 

@@ -108,7 +108,7 @@ function asciiText(bytes: Uint8Array): string | undefined {
  * Selects a decoder from the first bytes, and throws a `HistoryError` for a
  * binary file.
  */
-function decoderFor(head: Uint8Array): TextDecoder {
+export function decoderFor(head: Uint8Array): TextDecoder {
   const begins = ([magic]: readonly [readonly number[], string]) =>
     magic.every((byte, i) => head[i] === byte);
   const found = magicNumbers.find(begins);

@@ -12,7 +12,7 @@ import {
 } from "@glomers/test-support/histories";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { needs } from "@glomers/test-support";
-import { PYTHON } from "@glomers/common/platform";
+import { requirePython } from "@glomers/cluster/system";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -122,7 +122,7 @@ Deno.test({
   await record(
     (file) => read(`examples/recorder/${file}`),
     "py",
-    PYTHON,
+    requirePython(),
     [],
   );
 });

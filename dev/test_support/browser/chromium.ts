@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { pathToFileURL } from "node:url";
 import { type Browser, type Page } from "playwright-core";
 import { onPath } from "../system/on_path.ts";
 
@@ -101,7 +102,7 @@ export class Tab {
     const script = before === undefined
       ? undefined
       : await page.addInitScript(before);
-    await page.goto(path instanceof URL ? path.href : `file://${path}`);
+    await page.goto(path instanceof URL ? path.href : pathToFileURL(path).href);
     return {
       page,
       problems: complaints,
@@ -129,7 +130,7 @@ export class Tab {
  */
 function owns(path: string | URL): (url: string) => boolean {
   if (!(path instanceof URL)) {
-    return (url) => url.split("#")[0] === `file://${path}`;
+    return (url) => url.split("#")[0] === pathToFileURL(path).href;
   }
   return (url) => url.startsWith(`${path.origin}/`);
 }

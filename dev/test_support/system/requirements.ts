@@ -7,9 +7,10 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { readVariable, RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
-import { PYTHON } from "@glomers/common/platform";
 import { onPath } from "./on_path.ts";
 import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
+
+const PYTHON = Deno.build.os === "windows" ? "python" : "python3";
 
 /** Returns a command's output, or undefined if it fails or cannot start. */
 function outputOf(command: string, input?: string): string | undefined {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { pathToFileURL } from "node:url";
 import { fuzz, isFailure, parseSearchSpace } from "@glomers/search/fuzz";
 import { completeRun, sequentialRunner } from "@glomers/test-support/runs";
 import { protocols, searchFlags } from "../../bench/fuzzing/protocols.ts";
@@ -39,7 +40,9 @@ async function* verifyBug(
   flags: readonly string[],
 ): AsyncGenerator<Tally> {
   const space = parseSearchSpace(flags);
-  const { default: program } = await import(`file://${space.base.program}`);
+  const { default: program } = await import(
+    pathToFileURL(space.base.program).href
+  );
   // With a size of 0, no run is started ahead of the failure.
   const runner = sequentialRunner(program, 0);
   const results = fuzz(space, runner, (number) => number <= SEARCH_RUNS);

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
-import { pathArgument, quoted } from "@glomers/flags";
+import { pathArgument, quoted, shell } from "@glomers/flags";
 import { RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { warn } from "@glomers/terminal";
@@ -142,8 +142,12 @@ const toolchains: readonly Toolchain[] = [
     unsupported: /build constraints exclude|undefined: (syscall|unix)\./,
     advice: (stderr, folder) =>
       /go\.mod file not found|cannot find main module/.test(stderr)
-        ? "There is no go.mod in the program's folder or any parent folder. Create one: " +
-          `${quoted(["cd", folder])} && go mod init node && go mod tidy`
+        ? "There is no go.mod in the program's folder or any parent folder. Create one:\n  " +
+          shell.sequence([
+            shell.changeFolder(folder),
+            "go mod init node",
+            "go mod tidy",
+          ])
         : undefined,
     programs: (folder, env) =>
       spawnSync(

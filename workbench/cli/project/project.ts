@@ -74,9 +74,9 @@ export class Project {
       "this folder is not part of an exercise project. Change to your " +
         `project's folder, or create a project (${formatLanguages()}):\n` +
         `  ${calledAs("new")} python my-glomers\n` +
-        `If this folder already has your solutions:\n  ${
+        `If this folder already has your solutions, name their language:\n  ${
           calledAs("new")
-        } other .`,
+        } go .`,
     );
   }
 
@@ -165,7 +165,7 @@ export class Project {
     const temporary = `${this.#path}.${process.pid}`;
     try {
       writeFileSync(temporary, format(file));
-      renameSync(temporary, this.#path);
+      replaceFile(temporary, this.#path);
     } catch (error) {
       throw new RunError(
         `Cannot save your progress in ${this.#path}: ${messageOf(error)}`,
@@ -179,6 +179,29 @@ export class Project {
         'progress by replacing its content with {"language": "python"} or ' +
         "the equivalent for your language.",
     );
+  }
+}
+
+/** How often, and after how many ms, a file that is in use is replaced again. */
+const RENAME_TRIES = 20;
+const RENAME_DELAY = 50;
+
+/** On Windows, a rename fails while a virus scanner has either file open. */
+function replaceFile(from: string, to: string): void {
+  for (let tries = 1;; tries++) {
+    try {
+      return renameSync(from, to);
+    } catch (error) {
+      const { code = "" } = error as { code?: string };
+      const isInUse = ["EPERM", "EACCES", "EBUSY"].includes(code);
+      if (!isInUse || tries === RENAME_TRIES) throw error;
+      Atomics.wait(
+        new Int32Array(new SharedArrayBuffer(4)),
+        0,
+        0,
+        RENAME_DELAY,
+      );
+    }
   }
 }
 

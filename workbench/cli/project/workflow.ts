@@ -6,7 +6,6 @@
  */
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
-import { join, resolve } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
 import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
@@ -71,12 +70,12 @@ export function formatWorkflow({ workflowSteps }: Language): string {
 export function archiveInstallation(projectRoot: string): void {
   const names = readdirSync(INSTALLATION)
     .filter((name) => ARCHIVED.has(name) || name.endsWith(".ts"));
-  const archive = resolve(join(projectRoot, ARCHIVE_FILE));
   const { error, status, stderr } = spawnSync(
     "tar",
-    ["-czf", archive, ...names.sort()],
+    // GNU tar would take the drive in an absolute path for a host.
+    ["-czf", ARCHIVE_FILE, "-C", INSTALLATION, ...names.sort()],
     {
-      cwd: INSTALLATION,
+      cwd: projectRoot,
       // Without this variable, macOS adds a metadata file for every file.
       env: { ...process.env, COPYFILE_DISABLE: "1" },
       encoding: "utf8",

@@ -42,3 +42,10 @@ Deno.test("shell words: a command on Windows never begins with a quote", () => {
   assert.equal(command("run.cmd"), ".\\run.cmd");
   assert.equal(command("C:\\my clone\\run.cmd"), 'C:\\"my clone\\run.cmd"');
 });
+
+Deno.test("shell words: Windows changes the drive too, and needs no &&", () => {
+  const { changeFolder, inFolder } = WINDOWS_SHELLS;
+  assert.equal(changeFolder("Q:\\my course"), 'pushd "Q:\\my course"');
+  assert.equal(changeFolder("course"), "cd course");
+  assert.equal(inFolder("echo", "go build"), "pushd echo\n  go build\n  popd");
+});

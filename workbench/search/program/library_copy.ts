@@ -5,6 +5,9 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
+import { findLibraries, isRefreshable } from "@glomers/bundles/library-files";
+import { pathArgument, quoted } from "@glomers/flags";
+import { calledAs } from "@glomers/flags/command";
 import { warn } from "@glomers/terminal";
 
 /** A copy of the library that each node evaluates. */
@@ -90,18 +93,45 @@ export function textOf(file: string): string | undefined {
 
 const MAX_LISTED_FILES = 3;
 
-/** The notes that this command has already printed. */
-const printed = new Set<string>();
+/** The folders whose libraries this command has already examined. */
+const examined = new Set<string>();
+
+/**
+ * Names the remedy if a folder has the untouched library of an earlier release.
+ *
+ * @returns whether it has one
+ */
+function reportIfOutdated(root: string): boolean {
+  const folder = findLibraries(root).find(isRefreshable)?.folder;
+  if (folder === undefined) return false;
+  const path = quoted([pathArgument(relative("", folder) || ".")]);
+  warn(
+    "Note: Your node library is that of an earlier release, so it keeps its old " +
+      `bugs, and may be slower. To update it:\n  ${
+        calledAs("refresh")
+      } ${path}`,
+  );
+  return true;
+}
+
+/** Prints whether a project's library is outdated, once for each command. */
+export function reportProjectLibrary(root: string): void {
+  if (!examined.has(root)) reportIfOutdated(root);
+  examined.add(root);
+}
 
 /** Prints which parts of a copy are simulated, once for each command. */
 export function reportLibraryCopy({ folder, changed }: LibraryCopy): void {
+  if (examined.has(folder)) return;
+  examined.add(folder);
+  if (reportIfOutdated(folder)) return;
   const files = changed.length > MAX_LISTED_FILES
     ? `${changed.length} files`
     : changed.join(", ");
-  const note = `Note: The nodes use your copy of the library in ${folder}, ` +
-    `which differs from this release in ${files}. Its run() is not ` +
-    "simulated, nor is its code for stdin, stdout and real files. To check " +
-    "those parts, use `test --bin`.";
-  if (!printed.has(note)) warn(note);
-  printed.add(note);
+  warn(
+    `Note: The nodes use your copy of the library in ${folder}, ` +
+      `which differs from this release in ${files}. Its run() is not ` +
+      "simulated, nor is its code for stdin, stdout and real files. To check " +
+      "those parts, use `test --bin`.",
+  );
 }

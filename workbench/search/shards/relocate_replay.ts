@@ -9,7 +9,7 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
-import { pathArgument, quoted } from "@glomers/flags";
+import { pathArgument, quoted, shell } from "@glomers/flags";
 import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
 import { unquoted } from "@glomers/flags/shell";
 import { digestOf, type InputPath, type Origin } from "./origin.ts";
@@ -84,7 +84,9 @@ function relocate(
   if (missing.length === 0) return local;
   const canUseFolder = existsSync(folder) &&
     inputs.every((input) => isCopyOf(input, input.path));
-  if (canUseFolder) return `${quoted(["cd", folder])} && ${command}`;
+  if (canUseFolder) {
+    return shell.sequence([shell.changeFolder(folder), command]);
+  }
   return `${local}\nRun this command in a folder that has the shard's version ` +
     `of ${missing.join(", ")}.`;
 }

@@ -19,6 +19,7 @@ import {
   seedCount,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
+import { reportProjectLibrary } from "@glomers/search/pool";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
 import { relativePathNotes } from "../../project/node_target.ts";
 import { type Project } from "../../project/project.ts";
@@ -238,6 +239,8 @@ export async function buildAndCheck(
   if (target.origin !== "blank") {
     inform(`${formatTitle(stage)} (${target.title})`);
   }
+  // The simulator itself reports the library that a module imports.
+  if (language.isTraced || realTime) reportProjectLibrary(project.root);
   await using pools = new StagePools(options);
   // The build of a script is quick, and may change the PATH that workers inherit.
   if (target.program !== target.source && !realTime) await pools.warmUp();

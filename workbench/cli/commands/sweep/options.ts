@@ -87,7 +87,7 @@ export const sweepSyntax: Command = {
     "(STAGE | -w WORKLOAD) [--vary NAME=A,B]... [FLAGS] [-- NODE ARGUMENTS]",
   examples: [
     "-w broadcast --bin ./old --bin ./new --vary latency=0,50,100",
-    "3e --vary wait=300,600,1300 -- --max-wait {wait}",
+    '3e --vary wait=300,600,1300 -- --max-wait "{wait}"',
   ],
   commonFlags: {
     "workload": "the workload",

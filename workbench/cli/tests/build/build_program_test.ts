@@ -248,7 +248,7 @@ Deno.test(
       }, (folder) => {
         assert.throws(
           () => buildIn(folder, "mine"),
-          /: cd \S+\/mine && go mod init node && go mod tidy$/,
+          /:\n {2}cd \S+\/mine && go mod init node && go mod tidy$/,
         );
       });
     }

@@ -256,3 +256,16 @@ Deno.test(
     assert.ok(readdirSync(folder.path).includes("echo.py"));
   },
 );
+
+Deno.test("adoption: only a TypeScript file that reads stdin runs as a process", () => {
+  using folder = repository("typescript", {
+    echo: { program: "module.ts" },
+    counter: { program: "script.ts" },
+  }, {
+    "module.ts": "export default function echo() {}",
+    "script.ts": "for await (const bytes of Deno.stdin.readable) bytes;",
+  });
+  const project = new Project(folder.path);
+  assert.equal(project.targetOf("echo").language.isTraced, false);
+  assert.equal(project.targetOf("counter").language.isTraced, true);
+});

@@ -62,7 +62,7 @@ Deno.test(
   needs("slow"),
   async () => {
     using folder = folderWith({ "full/notes": "" });
-    for (const args of ["python full", "go full/notes", "java empty", "go"]) {
+    for (const args of ["go full/notes", "java empty", "go"]) {
       const { code, text } = await shell(`"$GLOMERS" new ${args}`, folder.path);
       assert.equal(code, 2, text);
     }
@@ -80,11 +80,12 @@ Deno.test(
       "far/away/file": "",
     });
     Deno.symlinkSync("far/away", join(folder.path, "link"));
+    const work = join(folder.path, "work");
     for (const path of ["missing/../work", "link/../work", "work/missing/.."]) {
       const ended = await shell(`"$GLOMERS" new python ${path}`, folder.path);
-      assert.equal(ended.code, 2, ended.text);
+      assert.equal(ended.code, 0, ended.text);
+      Deno.removeSync(join(work, "glomers.json"));
     }
-    const work = join(folder.path, "work");
     assert.deepEqual(readdirSync(work), ["echo.py"]);
     assert.equal(Deno.readTextFileSync(join(work, "echo.py")), "# mine");
   },

@@ -82,7 +82,6 @@ const connectOnWindows: Connect = (command, cwd, env) => {
     cwd,
     env,
     ...SILENT,
-    detached: true, // Otherwise it would open a console window.
   }).spawn().unref();
   const neverSet = new Int32Array(new SharedArrayBuffer(4));
   for (let tries = 0; tries < TRIES; tries++) {

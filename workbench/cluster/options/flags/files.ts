@@ -4,6 +4,7 @@
  * @module
  */
 import { relative } from "pathe";
+import { decoderFor } from "@glomers/checkers/encoding";
 import {
   FaultScriptError,
   type FaultStep,
@@ -56,7 +57,8 @@ function readFlagFile(flag: string, file: string, instead: string): string {
     );
   }
   try {
-    return globalThis.Deno.readTextFileSync(file);
+    const bytes = globalThis.Deno.readFileSync(file);
+    return decoderFor(bytes).decode(bytes);
   } catch (error) {
     throw new UsageError(`--${flag}: cannot read ${file}: ${error}`);
   }

@@ -25,7 +25,8 @@ export function spawnPiped(
   const child = spawn(command, args, {
     cwd,
     env: { ...process.env, ...env },
-    detached: true,
+    // This gives the child a console without a window, which its children share,
+    // and which gets no Ctrl-C. Those of a detached child would each open one.
     windowsHide: true,
   });
   if (child.pid === undefined) {

@@ -3,7 +3,7 @@
 Its arguments are the name of the pipe to create and the command to repeat.
 """
 
-# cspell:ignore winapi msvcrt osfhandle winerror creationflags
+# cspell:ignore winapi msvcrt osfhandle winerror
 
 import _winapi
 import msvcrt
@@ -34,13 +34,7 @@ def _serve(name: str, *command: str) -> None:
     pipe = _accept(name)
     with open("errors", "wb") as errors:
         while True:
-            code = subprocess.call(
-                command,
-                stdin=pipe,
-                stdout=pipe,
-                stderr=errors,
-                creationflags=subprocess.DETACHED_PROCESS,
-            )
+            code = subprocess.call(command, stdin=pipe, stdout=pipe, stderr=errors)
             # Only the shim itself can write to this file.
             if code and os.path.getsize("errors"):
                 return
