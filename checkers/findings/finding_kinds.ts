@@ -164,7 +164,7 @@ export const anomalyNames = {
   ),
   "nothing-succeeded": failedRequests(
     "nothing succeeded",
-    "No operation succeeded, or no transaction that tried to write or had any step, so the history proves nothing.",
+    "The history proves nothing, because no operation succeeded, all of its writes failed, or its transactions are empty.",
     "No operation succeeded",
   ),
   "nothing-read": withTraits({ ...INCONCLUSIVE, needsFinalReads: true })(
