@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { plain } from "@glomers/checkers/findings";
 import { array, json, message, type Program } from "@glomers/maelstrom";
 import { parseRun, wordsFor } from "../api/options.ts";
+import { reevaluateRun } from "../run/reevaluate.ts";
 import { simulate } from "../run/run.ts";
 
 const state = message("state", { entries: array(json) });
@@ -87,4 +88,53 @@ Deno.test("lateness: no wait is suggested for adds that a kill may have taken", 
   const killed = await simulate(runOf(flags), slow());
   assert.equal(killed.findings[0].type, "wrong");
   assert.doesNotMatch(remarksOf(killed), /--converges-within/);
+});
+
+Deno.test("lateness: a run that is checked again still reports that the wait applied", async () => {
+  const options = runOf("-w g-set --converges-within 31 --availability total");
+  const result = await simulate(options, slow());
+  const { appliedChecks } = reevaluateRun({ options, result }, result.history, {
+    valid: true,
+  });
+  assert.equal(appliedChecks?.["converges-within"], 1);
+  assert.deepEqual(appliedChecks, result.appliedChecks);
+});
+
+/**
+ * Returns a counter whose nodes share their sum, except for the first positive
+ * add. That add is never acknowledged, and reaches the other nodes after 100 s.
+ */
+function withOneLateAdd(): Program {
+  let sum = 0;
+  let late: { readonly owner: string; readonly delta: number } | undefined;
+  return (node) => {
+    let hasCaughtUp = false;
+    node.after(100_000, () => void (hasCaughtUp = true));
+    node.serve("g-counter", {
+      add({ delta }) {
+        if (late === undefined && delta > 0) {
+          late = { owner: node.id, delta };
+          return;
+        }
+        sum += delta;
+        return { type: "add_ok" };
+      },
+      read() {
+        const hasLateAdd = hasCaughtUp || late?.owner === node.id;
+        const extra = hasLateAdd ? late?.delta ?? 0 : 0;
+        return { type: "read_ok", value: sum + extra };
+      },
+    });
+  };
+}
+
+Deno.test("lateness: the wait also precedes the second round of final reads", async () => {
+  const runWaiting = (wait: number) =>
+    simulate(
+      runOf(`-w g-counter --check-convergence --converges-within ${wait}`),
+      withOneLateAdd(),
+    );
+  // Both first rounds precede the late add. Only two waits of 60 s outlast it.
+  assert.equal((await runWaiting(40)).valid, false);
+  assert.equal((await runWaiting(60)).valid, true);
 });

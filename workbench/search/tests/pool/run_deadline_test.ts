@@ -1,15 +1,26 @@
-/** Tests which progress reports renew the time limit of a run. */
+/**
+ * Tests which progress reports renew the time limit of a run, and how a run's
+ * limits follow `--converges-within`.
+ */
 import assert from "node:assert/strict";
 import { runWith } from "../../exercises/stage_jobs.ts";
 import { RunDeadline } from "../../pool/run_deadline.ts";
+import { consoleLimitOf } from "../../pool/seed_process.ts";
+import { messageLimit } from "../../watchers/message_limit.ts";
 import { type SeedProgress } from "../../watchers/seed_progress.ts";
+
+const runOf = (flags: string) => runWith(`-w broadcast ${flags}`, "node", "1");
 
 function renews(
   reach: Partial<SeedProgress>,
-  { isExecutable = false, limitsOnlyStandstill = true } = {},
+  {
+    isExecutable = false,
+    limitsOnlyStandstill = true,
+    flags = "--time-limit 5",
+  } = {},
 ): boolean {
   const run = {
-    ...runWith("-w broadcast --time-limit 5", "node", "1"),
+    ...runOf(flags),
     isExecutable: isExecutable || undefined,
   };
   let limits = 0;
@@ -48,4 +59,29 @@ Deno.test("deadline: heavy gossip renews the limit, but a flood does not", () =>
     renews({ time: 0, messages: 5000 }, { isExecutable: true }),
     false,
   );
+});
+
+Deno.test("deadline: a flood is projected over the wait before the final reads", () => {
+  const flags = "--time-limit 5 --converges-within 100";
+  const limit = messageLimit(runOf(flags));
+  // The run lasts 105 s, and the report covers its first second.
+  const renewsAt = (messages: number) =>
+    renews({ time: 1000, messages }, { flags });
+  assert.equal(renewsAt(limit / 110), true);
+  assert.equal(renewsAt(limit / 100), false);
+});
+
+Deno.test("message limit: it grows with a longer wait, and does not shrink with a shorter one", () => {
+  const usual = messageLimit(runOf("--time-limit 5"));
+  const limitWith = (wait: number) =>
+    messageLimit(runOf(`--time-limit 5 --converges-within ${wait}`));
+  assert.equal(limitWith(100), 10 * usual);
+  assert.equal(limitWith(1), usual);
+});
+
+Deno.test("console limit: a second of waiting allows as much output as a second of requests", () => {
+  const limitOf = (flags: string) => consoleLimitOf({ run: runOf(flags) });
+  const waiting = limitOf("--time-limit 5 --converges-within 100");
+  assert.ok(waiting > limitOf("--time-limit 5"));
+  assert.equal(waiting, limitOf("--time-limit 100 --converges-within 5"));
 });
