@@ -52,7 +52,7 @@ function run(args: readonly string[]): number {
     throw new RunError(
       `Nothing was changed, because no release had these files as they are:${
         edited.join("")
-      }\nKeep your version, or restore the original and refresh again.`,
+      }\nKeep your version, or copy the library from a new project.`,
     );
   }
   const count = libraries.reduce((sum, library) => sum + replace(library), 0);
