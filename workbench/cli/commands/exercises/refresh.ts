@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import {
   findLibraries,
@@ -19,6 +19,7 @@ import {
 import { messageOf } from "@glomers/maelstrom/basics";
 import { inform } from "@glomers/terminal";
 import { findProjectRoot } from "../../project/find_project.ts";
+import { WORKFLOW_FILE } from "../../project/workflow.ts";
 
 const syntax: Command = {
   name: "refresh",
@@ -63,6 +64,9 @@ function run(args: readonly string[]): number {
         counted(count, "file")
       }.`,
   );
+  if (count > 0 && existsSync(join(root, WORKFLOW_FILE))) {
+    inform("To update the workflow too, copy .github/ from a new project.");
+  }
   return 0;
 }
 
