@@ -14,4 +14,3 @@ export {
   type TextFormat,
 } from "../reading/formats/format.ts";
 export { jepsenLog, jepsenText } from "../reading/formats/jepsen_log.ts";
-export { decoderFor } from "../reading/formats/text.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { relative } from "pathe";
-import { decoderFor } from "@glomers/checkers/encoding";
+import { decoderFor } from "@glomers/checkers/util";
 import {
   FaultScriptError,
   type FaultStep,
