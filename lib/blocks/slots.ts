@@ -199,8 +199,11 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
 
     await read(0);
     if (end === 0) return [];
-    await readAll(range(0, Math.log2(expected)).map((i) => 2 ** i));
-    // The log may have grown since a probe found an empty slot.
+    // Waiting for the probes beyond the log's end would only add their delays.
+    const probes = range(0, Math.log2(expected)).map((i) => first + 2 ** i);
+    for (const [index, value] of await this.readMany(probes)) {
+      found.set(index - first, value);
+    }
     end = Math.max(2 * Math.max(...found.keys()), 1);
     if (end > SHORT_LOG) {
       const step = end / 2 / SAMPLES;
