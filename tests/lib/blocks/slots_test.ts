@@ -115,6 +115,14 @@ Deno.test("slots: a read that is concurrent with writes has no gaps", async () =
   }
 });
 
+Deno.test("slots: reading does not wait for the probes beyond the log's end", async () => {
+  const { cluster, ask, put } = createCluster();
+  await cluster.ready();
+  for (let i = 0; i < 3; i++) await put(i, `${i}`);
+  cluster.isLost = (_src, _dest, body) => body.key === "log/1024";
+  assert.deepEqual(await ask("n0", (log) => log.readFrom(0)), ["0", "1", "2"]);
+});
+
 Deno.test("slots: all slots are read despite message loss", async () => {
   const { cluster, ask, put } = createCluster();
   await cluster.ready();
