@@ -129,6 +129,32 @@ Deno.test("write skew on rows that start with NULL is unknown, with the remedy",
   assert.equal(await verdictOn([leaves(0), adoptsChild]), "unknown");
 });
 
+Deno.test("a log of SQL statements is not doubted for rows that start with NULL", async () => {
+  // A transaction that changed no row has no steps, like a recorder's invocation.
+  const log = `start_ms,end_ms,session,txn_id,op,key,value,rows_affected
+0,1,0,1,BEGIN,,,
+2,3,1,2,BEGIN,,,
+4,5,0,1,UPSERT,0,9,1
+6,7,0,1,DELETE,1,,1
+8,9,1,2,SELECT,2,,
+10,11,0,1,COMMIT,,,
+12,13,1,2,SELECT,1,,
+14,15,1,2,SELECT,0,9,
+16,17,1,2,UPSERT,2,25,1
+18,19,1,2,COMMIT,,,
+20,21,0,3,BEGIN,,,
+22,23,0,3,UPDATE,3,6,0
+24,25,0,3,COMMIT,,,
+`;
+  const { valid, findings } = await check(
+    await readHistory(chunksOf(log), {
+      map: ["transaction=txn_id", "update.0=absent"],
+    }),
+    "rw-register",
+  );
+  assert.equal(valid, true, findings?.[0]?.headline);
+});
+
 const KEYS = [[1, "a"], "00000000-0000-0000-0000-000000000005", 7];
 const STEPS = [
   ["r", KEYS[0], 4],
