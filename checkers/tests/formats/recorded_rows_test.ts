@@ -152,7 +152,7 @@ Deno.test("a log of SQL statements is not doubted for rows that start with NULL"
     }),
     "rw-register",
   );
-  assert.equal(valid, true, findings?.[0]?.headline);
+  assert.equal(valid, true, `${findings?.[0]?.headline}`);
 });
 
 const KEYS = [[1, "a"], "00000000-0000-0000-0000-000000000005", 7];
