@@ -8,6 +8,7 @@ import {
   type Program,
   string,
 } from "@glomers/maelstrom";
+import { needs } from "@glomers/test-support";
 import { parseRun, wordsFor } from "../api/options.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
 import { type FaultStep } from "../api/faults.ts";
@@ -70,6 +71,8 @@ const ISOLATION: FaultStep[] = ["n1", "n2"].map((peer) => ({
 const FLAGS = "-w broadcast --program x.ts --seed 1 --node-count 3 " +
   "--time-limit 10 --rate 10 --capacity 100";
 
+const TOO_MUCH = "--rate 200 --time-limit 3";
+
 const runOf = (flags: string = "", steps: FaultStep[] = ISOLATION) => ({
   ...parseRun(`${FLAGS} ${flags}`.trim().split(" ")),
   faultScript: { file: "", steps },
@@ -126,12 +129,16 @@ Deno.test("capacity: without the flag, nothing is queued or judged", async () =>
   assert.deepEqual([result.valid, result.queues], [true, undefined]);
 });
 
-Deno.test("capacity: a wrong answer is reported before the overload", async () => {
-  const result = await simulate(runOf(), resender({ invented: -7 }));
-  assert.deepEqual(typesOf(result), ["phantom", "overload"]);
-  const busy = await simulate(runOf("--rate 200"), resender({ invented: -7 }));
-  assert.deepEqual([busy.valid, typesOf(busy)[0]], [false, "phantom"]);
-});
+Deno.test(
+  "capacity: a wrong answer is reported before the overload",
+  needs("slow"),
+  async () => {
+    const result = await simulate(runOf(), resender({ invented: -7 }));
+    assert.deepEqual(typesOf(result), ["phantom", "overload"]);
+    const busy = await simulate(runOf(TOO_MUCH), resender({ invented: -7 }));
+    assert.deepEqual([busy.valid, typesOf(busy)[0]], [false, "phantom"]);
+  },
+);
 
 Deno.test("capacity: a burst at a healthy node is a flood only if a fault caused it", async () => {
   const steps: FaultStep[] = [{ at: 5000, do: "kill", node: "n0" }];
@@ -158,43 +165,51 @@ Deno.test("capacity: a burst at a healthy node is a flood only if a fault caused
   assert.ok(!typesOf(atEveryStart).includes("flood"));
 });
 
-Deno.test("capacity: an Unknown verdict names the traffic that is too much", async () => {
-  const cases: [string, Design, RegExp][] = [
-    ["--rate 200", {}, /Lower `--rate`/],
-    [
-      "",
-      { extra: (node) => occupy(node, "n1", 3) },
-      /starting nodes send less/,
-    ],
-    [
-      "",
-      { extra: (node) => node.every(1000, () => occupy(node, "n1", 0.4)) },
-      /idle nodes send less/,
-    ],
-  ];
-  for (const [flags, design, advice] of cases) {
-    const result = await simulate(runOf(flags), resender(design));
-    assert.deepEqual(
-      [result.valid, typesOf(result)],
-      ["unknown", ["too-much-load"]],
-      textOf(result),
-    );
-    assert.match(textOf(result), advice);
-    assert.equal(/--rate/.test(textOf(result)), flags !== "");
-  }
-});
+Deno.test(
+  "capacity: an Unknown verdict names the traffic that is too much",
+  needs("slow"),
+  async () => {
+    const cases: [string, Design, RegExp][] = [
+      [TOO_MUCH, {}, /Lower `--rate`/],
+      [
+        "",
+        { extra: (node) => occupy(node, "n1", 3) },
+        /starting nodes send less/,
+      ],
+      [
+        "",
+        { extra: (node) => node.every(1000, () => occupy(node, "n1", 0.4)) },
+        /idle nodes send less/,
+      ],
+    ];
+    for (const [flags, design, advice] of cases) {
+      const result = await simulate(runOf(flags), resender(design));
+      assert.deepEqual(
+        [result.valid, typesOf(result)],
+        ["unknown", ["too-much-load"]],
+        textOf(result),
+      );
+      assert.match(textOf(result), advice);
+      assert.equal(/--rate/.test(textOf(result)), flags !== "");
+    }
+  },
+);
 
-Deno.test("capacity: a deadline that is too short gets no verdict, but a longer one", async () => {
-  const load = "--time-limit 15 --rate 30 --concurrency 8n";
-  const short = await simulate(
-    runOf(`${load} --recovers-within 1`),
-    resender({}),
-  );
-  assert.equal(short.valid, "unknown");
-  const [, advice] = textOf(short).match(/`(--recovers-within \d+)`/) ?? [];
-  const longer = await simulate(runOf(`${load} ${advice}`), resender({}));
-  assert.deepEqual(typesOf(longer), ["overload"]);
-});
+Deno.test(
+  "capacity: a deadline that is too short gets no verdict, but a longer one",
+  needs("slow"),
+  async () => {
+    const load = "--time-limit 15 --rate 30 --concurrency 8n";
+    const short = await simulate(
+      runOf(`${load} --recovers-within 1`),
+      resender({}),
+    );
+    assert.equal(short.valid, "unknown");
+    const [, advice] = textOf(short).match(/`(--recovers-within \d+)`/) ?? [];
+    const longer = await simulate(runOf(`${load} ${advice}`), resender({}));
+    assert.deepEqual(typesOf(longer), ["overload"]);
+  },
+);
 
 Deno.test("capacity: a value that is merely queued is not lost, but a dropped one is", async () => {
   const sendsOnce = (node: Node): void => {
@@ -227,23 +242,30 @@ Deno.test("capacity: a value that is merely queued is not lost, but a dropped on
   assert.deepEqual([dropped.valid, typesOf(dropped)[0]], [false, "lost"]);
 });
 
-Deno.test("capacity: a stored run keeps its verdict, which its history cannot show", async () => {
-  for (const flags of ["", "--rate 200"]) {
-    const options = runOf(flags);
-    const result = await simulate(options, resender({}));
-    for (const hasOtherChecks of [false, true]) {
-      const again = reevaluateRun(
-        { options, result },
-        result.history,
-        { valid: true },
-        { hasOtherChecks },
-      );
-      assert.equal(again.valid, result.valid);
-      assert.deepEqual(kindsOf(again), typesOf(result));
-      assert.deepEqual(again.findings.map(({ type }) => type), typesOf(result));
+Deno.test(
+  "capacity: a stored run keeps its verdict, which its history cannot show",
+  needs("slow"),
+  async () => {
+    for (const flags of ["", TOO_MUCH]) {
+      const options = runOf(flags);
+      const result = await simulate(options, resender({}));
+      for (const hasOtherChecks of [false, true]) {
+        const again = reevaluateRun(
+          { options, result },
+          result.history,
+          { valid: true },
+          { hasOtherChecks },
+        );
+        assert.equal(again.valid, result.valid);
+        assert.deepEqual(kindsOf(again), typesOf(result));
+        assert.deepEqual(
+          again.findings.map(({ type }) => type),
+          typesOf(result),
+        );
+      }
     }
-  }
-});
+  },
+);
 
 Deno.test("capacity: a replay keeps the flag, which must be positive", () => {
   const words = FLAGS.split(" ");

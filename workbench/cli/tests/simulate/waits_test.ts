@@ -154,7 +154,7 @@ asyncio.run(main())
 for (const [style, source] of Object.entries(PYTHON)) {
   Deno.test(
     `waits: Python's ${style} are listed without the idle ones`,
-    needs("python3"),
+    needs("python3", "slow"),
     async () => {
       using folder = folderWith({ "node.py": source });
       const file = join(folder.path, "node.py");

@@ -6,6 +6,7 @@ import { type FaultStep } from "@glomers/cluster/faults";
 import { simulate } from "@glomers/cluster/run";
 import { compareNotes, untilHeard } from "@glomers/lessons/programs";
 import { linKv, listAppend } from "@glomers/solutions";
+import { needs } from "@glomers/test-support";
 import { sequentialRunner } from "@glomers/test-support/runs";
 import { reduceFailure } from "../../failure/reduce_failure.ts";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
@@ -34,34 +35,46 @@ async function search(program: Program, flags: string): Promise<FuzzResult[]> {
   return results;
 }
 
-Deno.test("overload: a storm is found, shrunk and saved with its capacity", async () => {
-  const space = spaceOf("--capacity 100");
-  const { job, verdict } = (await search(untilHeard, "--capacity 100")).at(-1)!;
-  assert.deepEqual(verdict.kinds, ["overload"]);
-  const runner = sequentialRunner(untilHeard);
-  const found = { run: job.run, verdict, fuzzed: { space } };
-  const reduced = await reduceFailure(found, runner);
-  assert.deepEqual(reduced.verdict.kinds, ["overload"]);
-  assert.ok(reduced.run.timeLimitSeconds < job.run.timeLimitSeconds);
-  assert.ok(reduced.runs < 12, `${reduced.runs} runs`);
+Deno.test(
+  "overload: a storm is found, shrunk and saved with its capacity",
+  needs("slow"),
+  async () => {
+    const space = spaceOf("--capacity 100");
+    const { job, verdict } = (await search(untilHeard, "--capacity 100")).at(
+      -1,
+    )!;
+    assert.deepEqual(verdict.kinds, ["overload"]);
+    const runner = sequentialRunner(untilHeard);
+    const found = { run: job.run, verdict, fuzzed: { space } };
+    const reduced = await reduceFailure(found, runner);
+    assert.deepEqual(reduced.verdict.kinds, ["overload"]);
+    assert.ok(reduced.run.timeLimitSeconds < job.run.timeLimitSeconds);
+    assert.ok(reduced.runs < 12, `${reduced.runs} runs`);
 
-  const file = formatSavedFailure(captureFailure(space, reduced, job));
-  const { jobs } = restoreFailure(parseSavedFailure(file, "f"), spaceOf(""));
-  assert.deepEqual((await runner.run(jobs[0])).kinds, ["overload"]);
-});
+    const file = formatSavedFailure(captureFailure(space, reduced, job));
+    const { jobs } = restoreFailure(parseSavedFailure(file, "f"), spaceOf(""));
+    assert.deepEqual((await runner.run(jobs[0])).kinds, ["overload"]);
+  },
+);
 
-Deno.test("overload: a design without a storm passes under a fair load, between ordinary runs", async () => {
-  const results = await search(compareNotes, "--capacity 100");
-  assert.ok(results.every(({ verdict }) => verdict.valid === true));
-  const limited = results.filter(({ job }) => job.run.capacity === 100);
-  assert.deepEqual(limited.map(({ number }) => number), [3, 6]);
-  for (const { verdict } of limited) {
-    const { share } = verdict.queues!.steady;
-    assert.ok(share > 0.2 && share < 0.6, `${share} of the capacity`);
-  }
-  const unlimited = await search(untilHeard, "");
-  assert.ok(unlimited.every(({ verdict }) => verdict.valid && !verdict.queues));
-});
+Deno.test(
+  "overload: a design without a storm passes under a fair load, between ordinary runs",
+  needs("slow"),
+  async () => {
+    const results = await search(compareNotes, "--capacity 100");
+    assert.ok(results.every(({ verdict }) => verdict.valid === true));
+    const limited = results.filter(({ job }) => job.run.capacity === 100);
+    assert.deepEqual(limited.map(({ number }) => number), [3, 6]);
+    for (const { verdict } of limited) {
+      const { share } = verdict.queues!.steady;
+      assert.ok(share > 0.2 && share < 0.6, `${share} of the capacity`);
+    }
+    const unlimited = await search(untilHeard, "");
+    assert.ok(
+      unlimited.every(({ verdict }) => verdict.valid && !verdict.queues),
+    );
+  },
+);
 
 /** Returns the longest wait in a queue after some links were cut until the time limit. */
 async function longestWait(
