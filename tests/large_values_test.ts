@@ -9,6 +9,7 @@ import listAppend from "../beyond/list_append.ts";
 import txn from "../txn.ts";
 import { Cluster } from "./support/cluster.ts";
 import { continuations, harness } from "./support/harness.ts";
+import { listed } from "./support/sizes.ts";
 
 const MB = 1_000_000;
 /** Values of which two fit in one batch of 4 MB. */
@@ -104,7 +105,13 @@ async function start({ program, args }: Subject) {
   return { cluster, askAt };
 }
 
-for (const [name, subject] of Object.entries(SUBJECTS)) {
+const BURSTING = listed({
+  quick: ["broadcast", "broadcast --durable", "kafka", "txn"],
+  all: Object.keys(SUBJECTS),
+});
+
+for (const name of BURSTING) {
+  const subject = SUBJECTS[name];
   Deno.test(`large values: ${name} spreads a burst in bounded messages`, async () => {
     const { cluster } = await start(subject);
     const requests = VALUES.map((value, key) =>

@@ -74,18 +74,25 @@ const TYPESCRIPT = `export default function (node) {
   });
 }`;
 
-Deno.test("waits: a TypeScript handler is found at its await, or else by its own line", async () => {
-  using folder = folderWith({ "node.ts": TYPESCRIPT });
-  const remarks = await remarksOf("--program", join(folder.path, "node.ts"));
-  assert.deepEqual(named(remarks, TYPESCRIPT), [
-    "n0 waits for a reply at asks, called from calls.",
-    "On n0, the handler at handler left 1 request without a reply.",
-    "n0 waits for a promise at queues.",
-  ]);
-});
+Deno.test(
+  "waits: a TypeScript handler is found at its await, or else by its own line",
+  needs("slow"),
+  async () => {
+    using folder = folderWith({ "node.ts": TYPESCRIPT });
+    const remarks = await remarksOf("--program", join(folder.path, "node.ts"));
+    assert.deepEqual(named(remarks, TYPESCRIPT), [
+      "n0 waits for a reply at asks, called from calls.",
+      "On n0, the handler at handler left 1 request without a reply.",
+      "n0 waits for a promise at queues.",
+    ]);
+  },
+);
 
-Deno.test("waits: a hang that the workload allows is a note", async () => {
-  const source = `export default (node) => {
+Deno.test(
+  "waits: a hang that the workload allows is a note",
+  needs("slow"),
+  async () => {
+    const source = `export default (node) => {
     const values = [];
     node.serve("broadcast", {
       topology: () => ({ type: "topology_ok" }),
@@ -96,23 +103,24 @@ Deno.test("waits: a hang that the workload allows is a note", async () => {
       },
     });
   }`;
-  using folder = folderWith({ "node.ts": source });
-  const program = join(folder.path, "node.ts");
-  const run = parseSimulateOptions(
-    [...FLAGS.replace("echo", "broadcast").split(" "), "--program", program],
-  );
-  await using pool = new SeedPool({
-    programs: [program],
-    size: 1,
-    timeout: 60,
-  });
-  const { valid, result } = await pool.run({ run, storePath: folder.path });
-  const lines = result?.notes.flatMap((note) => note.split("\n")) ?? [];
-  assert.equal(valid, true);
-  assert.deepEqual(named(lines, source), [
-    "n0 waits for a promise at hangs (several times).",
-  ]);
-});
+    using folder = folderWith({ "node.ts": source });
+    const program = join(folder.path, "node.ts");
+    const run = parseSimulateOptions(
+      [...FLAGS.replace("echo", "broadcast").split(" "), "--program", program],
+    );
+    await using pool = new SeedPool({
+      programs: [program],
+      size: 1,
+      timeout: 60,
+    });
+    const { valid, result } = await pool.run({ run, storePath: folder.path });
+    const lines = result?.notes.flatMap((note) => note.split("\n")) ?? [];
+    assert.equal(valid, true);
+    assert.deepEqual(named(lines, source), [
+      "n0 waits for a promise at hangs (several times).",
+    ]);
+  },
+);
 
 const PYTHON_START = `#!/usr/bin/env python3
 import asyncio, json, queue, sys, threading, time

@@ -189,36 +189,40 @@ for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
   );
 }
 
-Deno.test("pressure: a restart cuts off another node, in steps that replay", async () => {
-  const program = (node: Node): void => {
-    node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-    node.on(note, () => {});
-    node.every(100, () => node.send(node.peers[0], note({})));
-  };
-  /** Returns the share of the restarts after which another node is isolated. */
-  const isolatedShare = async (cutsAtRestart: boolean): Promise<number> => {
-    const pressure = { cutsAtRestart, probeChance: 0.5 };
-    const isolations: boolean[] = [];
-    for (const job of jobsWith(undefined, "--nemesis kill,partition")) {
-      const faultPlan = { ...job.faultPlan, pressure };
-      const settings = { faultPlan, keepJournal: true };
-      const live = await simulate(job.run, program, settings);
-      await assertReplays(job.run, program, live);
-      const steps = live.adversary?.steps ?? [];
-      for (const start of steps) {
-        if (start.do !== "start") continue;
-        const cuts = new Set<string>();
-        for (const step of steps.filter(({ at }) => at <= start.at + 1)) {
-          if (step.do === "cut") cuts.add(step.link.toSorted().join());
-          if (step.do === "heal") cuts.delete(step.link.toSorted().join());
+Deno.test(
+  "pressure: a restart cuts off another node, in steps that replay",
+  needs("slow"),
+  async () => {
+    const program = (node: Node): void => {
+      node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+      node.on(note, () => {});
+      node.every(100, () => node.send(node.peers[0], note({})));
+    };
+    /** Returns the share of the restarts after which another node is isolated. */
+    const isolatedShare = async (cutsAtRestart: boolean): Promise<number> => {
+      const pressure = { cutsAtRestart, probeChance: 0.5 };
+      const isolations: boolean[] = [];
+      for (const job of jobsWith(undefined, "--nemesis kill,partition")) {
+        const faultPlan = { ...job.faultPlan, pressure };
+        const settings = { faultPlan, keepJournal: true };
+        const live = await simulate(job.run, program, settings);
+        await assertReplays(job.run, program, live);
+        const steps = live.adversary?.steps ?? [];
+        for (const start of steps) {
+          if (start.do !== "start") continue;
+          const cuts = new Set<string>();
+          for (const step of steps.filter(({ at }) => at <= start.at + 1)) {
+            if (step.do === "cut") cuts.add(step.link.toSorted().join());
+            if (step.do === "heal") cuts.delete(step.link.toSorted().join());
+          }
+          const own = [...cuts].filter((link) => link.includes(start.node));
+          isolations.push(cuts.size === 2 && own.length === 1);
         }
-        const own = [...cuts].filter((link) => link.includes(start.node));
-        isolations.push(cuts.size === 2 && own.length === 1);
       }
-    }
-    return isolations.filter(Boolean).length / isolations.length;
-  };
-  const shares = [await isolatedShare(true), await isolatedShare(false)];
-  // No other node is left if all restart together, as at the end of a run.
-  assert.ok(shares[0] > 0.5 && shares[1] < 0.3, `${shares}`);
-});
+      return isolations.filter(Boolean).length / isolations.length;
+    };
+    const shares = [await isolatedShare(true), await isolatedShare(false)];
+    // No other node is left if all restart together, as at the end of a run.
+    assert.ok(shares[0] > 0.5 && shares[1] < 0.3, `${shares}`);
+  },
+);

@@ -95,15 +95,23 @@ async function longestWait(
 
 const ISOLATED: [string, string][] = [["n2", "n0"], ["n2", "n1"]];
 
-Deno.test("overload: a returning follower of Raft is sent what it missed only once", async () => {
-  const flags = "-w lin-kv --rate 30 --time-limit 30 --capacity 300";
-  const wait = await longestWait(linKv, flags, ISOLATED);
-  assert.ok(wait < 3000, `${wait} ms`);
-});
+Deno.test(
+  "overload: a returning follower of Raft is sent what it missed only once",
+  needs("slow"),
+  async () => {
+    const flags = "-w lin-kv --rate 30 --time-limit 30 --capacity 300";
+    const wait = await longestWait(linKv, flags, ISOLATED);
+    assert.ok(wait < 3000, `${wait} ms`);
+  },
+);
 
-Deno.test("overload: a returning node of list_append.ts is sent what it missed only once", async () => {
-  const flags = "-w txn-rw-register --consistency-models read-committed " +
-    "--rate 30 --time-limit 40 --capacity 100 -- --consistency read-committed";
-  const wait = await longestWait(listAppend, flags, ISOLATED);
-  assert.ok(wait < 2000, `${wait} ms`);
-});
+Deno.test(
+  "overload: a returning node of list_append.ts is sent what it missed only once",
+  needs("slow"),
+  async () => {
+    const flags = "-w txn-rw-register --consistency-models read-committed " +
+      "--rate 30 --time-limit 40 --capacity 100 -- --consistency read-committed";
+    const wait = await longestWait(listAppend, flags, ISOLATED);
+    assert.ok(wait < 2000, `${wait} ms`);
+  },
+);
