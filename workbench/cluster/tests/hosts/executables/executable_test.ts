@@ -7,6 +7,7 @@ import {
   howToBuild,
 } from "../../../hosts/executables/executable.ts";
 import { parseTestOptions } from "@glomers/cli/commands";
+import { withExe } from "@glomers/common/platform";
 import { runTest } from "@glomers/store/run";
 import "@glomers/test-support/system"; // for its temporary store
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
@@ -68,13 +69,14 @@ Deno.test("executable: a source file gets a command that builds my_node next to 
     const advice = (name: string) =>
       howToBuild(`${folder}/${name}`)
         ?.replaceAll(folder + sep, "mine/").replaceAll(folder, "mine");
-    assertMentions(advice("a.go"), "go build -o mine/my_node mine/a.go");
-    assertMentions(advice("a.c"), "cc -o mine/my_node mine/a.c");
+    const node = withExe("my_node");
+    assertMentions(advice("a.go"), `go build -o mine/${node} mine/a.go`);
+    assertMentions(advice("a.c"), `cc -o mine/${node} mine/a.c`);
     assertMentions(advice("a.rs"), "cargo build --release");
     assert.equal(advice("a.py"), undefined);
     await Deno.writeTextFile(`${folder}/go.mod`, "module a\n");
-    assertMentions(advice("a.go"), "go build -C mine -o my_node .");
-    await wording.assert(t, advice("a.go"));
+    assertMentions(advice("a.go"), `go build -C mine -o ${node} .`);
+    await wording.assert(t, advice("a.go")?.replace(node, "my_node"));
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
