@@ -62,7 +62,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
 };
 
 /** The first period, which every later one doubles, and the last, in seconds. */
-const [FIRST_PERIOD, LAST_PERIOD] = [10, 320];
+const [FIRST_PERIOD, LAST_PERIOD] = [10, 640];
 /**
  * The factor by which a steady cost may vary between two periods. A cost that is
  * proportional to the fault's age doubles.
