@@ -165,7 +165,7 @@ function listsAsUnused({ notes }: Normalized, field: string): boolean {
 /** Checks for a change that need not show, for the reason given. */
 function isExempt(
   field: string,
-  { op, txn, type }: EventFields,
+  { op, txn, type, reply, rows_affected }: EventFields,
   { evidence }: Log,
 ): boolean {
   // BEGIN and COMMIT decide the grouping, and the ID is only a check on it.
@@ -181,6 +181,11 @@ function isExempt(
     field.endsWith("nx") &&
     (op === "INSERT" || evidence === "previous" && /put|UPDATE/.test(`${op}`) ||
       evidence === "ifAbsent" && (type === "ok" || field !== "nx"))
+  ) return true;
+  // The added count only repeats that of the reply.
+  if (
+    field === "rows_affected" && isRecord(reply) &&
+    reply.rows_affected === rows_affected
   ) return true;
   // A count of 0 in an invocation is a field that is not set yet.
   if (field.endsWith("rows_affected") && type === "invoke") return true;
