@@ -150,6 +150,16 @@ for (const extra of [{}, { comment: "a" }]) {
       const early = await resultOf(...failure, ...reader, ...retry);
       assert.equal(early.valid, "unknown");
       assert.match(`${early.notes}`, /line 4 .* aborted read/);
+      const timeout = txn("info", [name, "x", 1]).map((event) => (
+        { ...event, process: 2 }
+      ));
+      const between = await resultOf(
+        ...failure,
+        ...timeout,
+        ...reader,
+        ...retry,
+      );
+      assert.doesNotMatch(`${between.notes}`, /aborted read/);
     });
   }
 }

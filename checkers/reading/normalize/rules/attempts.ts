@@ -17,7 +17,7 @@ export const RETRY_NOTE =
 interface FailedWrite {
   /** The position of the first failed transaction that wrote it. */
   readonly first: number;
-  /** The position of another writer that may have committed. */
+  /** The position of the first other writer that may have committed. */
   retry?: number;
   /** Whether the value was read before the retry began. */
   isReadEarly?: boolean;
@@ -93,14 +93,14 @@ function removeRepeatedWrites(context: RuleContext, assume: Assume): void {
   }
 }
 
-/** Finds the retry of each write, and returns whether there is any. */
+/** Finds the first retry of each write, and returns whether there is any. */
 function markRetries(writes: FailedWrites, context: RuleContext): boolean {
   let hasRetries = false;
   for (const { position, steps } of possibleCommits(context)) {
     for (const step of steps) {
       const write = isWrite(step) && find(writes, step[1], step[2]);
       if (!write) continue;
-      write.retry = position;
+      write.retry = Math.min(write.retry ?? position, position);
       hasRetries = true;
     }
   }
