@@ -152,3 +152,25 @@ for (const [format, write] of Object.entries(SESSION_FORMATS)) {
       runs(format, 200),
     ));
 }
+
+Deno.test("an unclear result of a cas does not hide another reading of a delete", async () => {
+  const verdictWith = async (lastRead: number | null) => {
+    const calls: [object, unknown][] = [
+      [{ f: "write", value: 3 }, 1],
+      [{ f: "cas", value: [4, 5] }, 0],
+      [{ f: "delete" }, 1],
+      [{ f: "delete" }, 1],
+      [{ f: "read" }, lastRead],
+    ];
+    const content = RECORD_FORMATS.jsonl(calls.map(([input, value], i) => ({
+      process: 0,
+      input,
+      output: { value, status: "ok" },
+      start: 10 * i,
+      end: 10 * i + 5,
+    })));
+    return (await verdictOn(content, "cas-register")).valid;
+  };
+  assert.equal(await verdictWith(null), "unknown");
+  assert.equal(await verdictWith(3), false);
+});
