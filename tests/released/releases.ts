@@ -25,6 +25,7 @@ export const RELEASES: readonly string[] = [
   "b8b60d52",
   "378cadff",
   "4542b9c6",
+  "8c730837",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

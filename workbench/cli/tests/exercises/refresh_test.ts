@@ -32,19 +32,25 @@ Deno.test(
   "refresh: replaces the library of each release, and nothing else",
   needs("slow"),
   async () => {
+    const current = (["typescript", "python", "rust"] as const)
+      .flatMap((language) => [...projectTemplate(language)])
+      .filter(([name]) => /^(lib\/|maelstrom\.py|src\/lib\.rs)/.test(name));
     for (const commit of releasesSince("10443e1e")) {
-      using folder = folderWith({
-        ...librariesOf(commit),
-        "lib/mine.ts": "mine",
-      });
-      assert.ok(findLibraries(folder.path).some(isRefreshable), commit);
+      const released = librariesOf(commit);
+      using folder = folderWith({ ...released, "lib/mine.ts": "mine" });
+      // The newest release has today's libraries until one of them changes.
+      const isOutdated = current.some(([name, text]) =>
+        !(name in released) || textOf(folder.path, name) !== text
+      );
+      assert.equal(
+        findLibraries(folder.path).some(isRefreshable),
+        isOutdated,
+        commit,
+      );
       const { code, err } = await glomers("refresh", folder.path);
       assert.equal(code, 0, err);
-      for (const language of ["typescript", "python", "rust"] as const) {
-        for (const [name, text] of projectTemplate(language)) {
-          if (!/^(lib\/|maelstrom\.py|src\/lib\.rs)/.test(name)) continue;
-          assert.equal(textOf(folder.path, name), text, `${commit} ${name}`);
-        }
+      for (const [name, text] of current) {
+        assert.equal(textOf(folder.path, name), text, `${commit} ${name}`);
       }
       assert.equal(textOf(folder.path, "lib/mine.ts"), "mine");
       assert.ok(!existsSync(join(folder.path, "echo.ts")));

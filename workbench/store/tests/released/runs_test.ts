@@ -41,6 +41,8 @@ const runs = [
   { of: "378cadff", name: "broadcast", operations: 15, messages: 83 },
   { of: "4542b9c6", name: "lin-kv", operations: 45, messages: 274 },
   { of: "4542b9c6", name: "broadcast", operations: 17, messages: 92 },
+  { of: "8c730837", name: "lin-kv", operations: 47, messages: 302 },
+  { of: "8c730837", name: "broadcast", operations: 17, messages: 85 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
