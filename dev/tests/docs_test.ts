@@ -47,6 +47,7 @@ import { challenges } from "@glomers/cluster/workloads";
 import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
+import { syntax as judge } from "../tools/judge/main.ts";
 import { syntax as compare } from "../tools/compare/syntax.ts";
 import { parseBenchOptions, selectAreas } from "../bench/main.ts";
 import { needs } from "@glomers/test-support";
@@ -468,6 +469,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   }
   if (command === "mutation") return void new Arguments(args, mutation);
   if (command === "compare") return void new Arguments(args, compare);
+  if (command === "judge") return void new Arguments(args, judge);
   if (command === "soak") return void parseSoakOptions(args);
   if (command === "limits") return void parseLimitsOptions(args);
   if (command === "scenarios") return void parseScenariosOptions(args);

@@ -9,6 +9,7 @@ import assert from "node:assert/strict";
 import {
   type Body,
   type Message,
+  Node,
   type OutgoingRequest,
   type Program,
   type Timer,
@@ -64,6 +65,8 @@ export interface ClusterOptions {
   /** The number of nodes, by default 1. */
   readonly nodes?: number;
   readonly args?: readonly string[];
+  /** The class of the program's library, if that is another version. */
+  readonly Node?: typeof Node;
   /** The mean delay between servers in ms, by default 0. Clients have none. */
   readonly latency?: number;
   /** Whether delays are exponentially distributed instead of constant. */
@@ -98,12 +101,15 @@ export class Cluster {
   latencyOf?: (src: string, dest: string) => number;
   /** The requests per second that the services answer. The others queue up. */
   throughput = Infinity;
+  /** The bytes per second that they read and write, in addition. */
+  bandwidth = Infinity;
+  readonly linKv: LinearizableStore = new LinearizableStore();
 
   readonly #clock = new Clock();
   readonly #processes = new Map<string, Process>();
   readonly #services = new Map<string, Service>([
     ["lin-tso", new TimestampOracle()],
-    ["lin-kv", new LinearizableStore()],
+    ["lin-kv", this.linKv],
     ["seq-kv", new SequentialStore()],
   ]);
   /** The callbacks of the test's requests, by sender and message ID. */
@@ -189,20 +195,30 @@ export class Cluster {
 
   /** Sends a request that may fail, as a body or its JSON, without waiting. */
   submit(dest: string, body: Body | string, src = "c0"): Answer {
-    const id = this.#onReply.size + 1;
     const sentAt = this.now();
     const replies: Body[] = [];
     const { promise, resolve } = Promise.withResolvers<Body>();
-    this.#onReply.set(`${src} ${id}`, (reply) => {
+    this.ask(src, dest, body, (reply) => {
       replies.push(reply);
       this.oldestReply = Math.max(this.oldestReply, this.now() - sentAt);
       resolve(reply);
     });
-    const text = typeof body === "string" ? body : stringify(body);
-    this.send(src, dest, `${text.slice(0, -1)},"msg_id":${id}}`);
     const first = (timeout = CLIENT_TIMEOUT) =>
       this.#clock.advance(sentAt + timeout - this.now(), promise);
     return { replies, first };
+  }
+
+  /** Sends a request, and passes each reply to a function. */
+  ask(
+    src: string,
+    dest: string,
+    body: Body | string,
+    onReply: (reply: Body) => void,
+  ): void {
+    const id = this.#onReply.size + 1;
+    this.#onReply.set(`${src} ${id}`, onReply);
+    const text = typeof body === "string" ? body : stringify(body);
+    this.send(src, dest, `${text.slice(0, -1)},"msg_id":${id}}`);
   }
 
   /** Sends a message in the name of any sender. */
@@ -217,6 +233,7 @@ export class Cluster {
   start(id: string): Answer {
     this.kill(id);
     const process = new Process(this.program, {
+      Node: this.options.Node ?? Node,
       args: this.options.args ?? [],
       clock: this.#clock,
       random: this.random,
@@ -335,13 +352,18 @@ export class Cluster {
     if (process) return process.writeLine(line);
     const service = this.#services.get(dest) ??
       assert.fail(`Nobody expects ${line}.`);
-    const serve = (): void => {
-      const reply = service.apply(body, src);
-      this.send(dest, src, { ...reply, in_reply_to: body.msg_id });
-    };
-    if (this.throughput === Infinity) return serve();
-    const start = Math.max(this.#busyUntil, this.now());
-    this.#busyUntil = start + 1000 / this.throughput;
-    this.#clock.setDelivery(serve, this.#busyUntil - this.now());
+    // Requests are served in order, so one can take effect as it joins the queue.
+    const reply = stringify({
+      ...service.apply(body, src),
+      in_reply_to: body.msg_id,
+    });
+    const seconds = 1 / this.throughput +
+      (line.length + reply.length) / this.bandwidth;
+    if (seconds === 0) return this.send(dest, src, reply);
+    this.#busyUntil = Math.max(this.#busyUntil, this.now()) + 1000 * seconds;
+    this.#clock.setDelivery(
+      () => this.send(dest, src, reply),
+      this.#busyUntil - this.now(),
+    );
   }
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Node, type Program, type Timer } from "@glomers/maelstrom";
+import { type Node, type Program, type Timer } from "@glomers/maelstrom";
 import {
   MessageWriter,
   readLines,
@@ -15,6 +15,8 @@ import { lineOutput, Pipe } from "./pipe.ts";
 import { type Random } from "./random.ts";
 
 interface Host {
+  /** The class of the library that the program imports. */
+  readonly Node: typeof Node;
   readonly args: readonly string[];
   readonly clock: Clock;
   readonly random: Random;
@@ -37,13 +39,14 @@ export class Process {
   readonly #clock: Clock;
   readonly #timers = new Set<Timer>();
 
-  constructor(program: Program, { args, clock, random, onLine, log }: Host) {
+  constructor(program: Program, host: Host) {
+    const { args, clock, random, onLine, log } = host;
     this.#clock = clock;
     const stdout = lineOutput((line) => this.#whenRunning(() => onLine(line)));
     const writer = new MessageWriter(stdout, {
       onClosed: (error) => clock.fail(error),
     });
-    const node = new Node({
+    const node = new host.Node({
       args,
       now: () => clock.now,
       random: () => random.float(),
