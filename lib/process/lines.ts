@@ -79,10 +79,24 @@ export function receiveLines(node: Node, lines: readonly string[]): void {
   }
 }
 
+/**
+ * The size of the longest line, in bytes. It is just below that of V8's longest
+ * string.
+ */
+const MAX_LINE = 530_000_000;
+
+interface ReaderOptions {
+  /** Reports a line that is skipped because it has more than `maxLine` bytes. */
+  onLongLine(maxLine: number): void;
+  readonly maxLine?: number;
+  readonly initialBufferSize?: number;
+}
+
 /** Reads in chunks, and yields the complete lines of each chunk as one array. */
 export async function* readLines(
   input: Input,
-  initialBufferSize: number = 1 << 18,
+  { onLongLine, maxLine = MAX_LINE, initialBufferSize = 1 << 18 }:
+    ReaderOptions,
 ): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   let buffer = new Uint8Array(initialBufferSize);
@@ -91,6 +105,8 @@ export async function* readLines(
    * line.
    */
   let partialLength = 0;
+  /** Whether that line is too long, so that its start has been discarded. */
+  let isSkipping = false;
   for (;;) {
     const size = await input.read(buffer.subarray(partialLength));
     if (size === null) break;
@@ -98,14 +114,20 @@ export async function* readLines(
     const end = buffer.subarray(partialLength, filled).lastIndexOf(NEWLINE);
     if (end >= 0) {
       const next = partialLength + end + 1;
-      yield decoder.decode(buffer.subarray(0, next - 1)).split("\n");
+      const lines = decoder.decode(buffer.subarray(0, next - 1)).split("\n");
+      yield isSkipping ? lines.slice(1) : lines;
       buffer.copyWithin(0, next, filled);
       partialLength = filled - next;
+      isSkipping = false;
+    } else if (isSkipping || filled > maxLine) {
+      if (!isSkipping) onLongLine(maxLine);
+      partialLength = 0;
+      isSkipping = true;
     } else {
       partialLength = filled;
       if (partialLength === buffer.length) {
         const full = buffer;
-        buffer = new Uint8Array(2 * full.length);
+        buffer = new Uint8Array(Math.min(2 * full.length, maxLine + 1));
         buffer.set(full);
       }
     }
@@ -206,20 +228,24 @@ export function writeAllSync(output: Output, bytes: Uint8Array): void {
 }
 
 /**
- * Returns the end of the chunk that begins at `start`. A nonblocking pipe
- * accepts up to PIPE_BUF bytes atomically or not at all. It may accept only
- * part of a longer chunk, and Deno does not report how much, so chunks are
- * limited to that size. A chunk also ends at its last newline, because Deno
- * would buffer any bytes after it.
+ * Returns the end of the chunk that begins at `start`. If a nonblocking output
+ * accepts only a part of a chunk with a newline, Deno buffers more of it and
+ * throws without reporting how much. A chunk must therefore be small enough to
+ * be accepted whole or not at all. It also ends at its last newline, because
+ * Deno would buffer any bytes after it.
  */
 function pieceEnd(bytes: Uint8Array, start: number): number {
-  const end = Math.min(start + PIPE_BUF, bytes.length);
+  const end = Math.min(start + ATOMIC_WRITE, bytes.length);
   const newline = bytes.subarray(start, end).lastIndexOf(NEWLINE);
   return newline < 0 ? end : start + newline + 1;
 }
 
-/** The size of the largest atomic write to a pipe on Linux, in bytes. */
-const PIPE_BUF = 4096;
+/**
+ * The size of a chunk, in bytes. Linux never splits a write of up to 4,096 bytes
+ * to a pipe, or of up to 2,240 to a Unix socket. It must not be less than Deno's
+ * buffer of 1,024 bytes, which would swallow a chunk without a newline.
+ */
+const ATOMIC_WRITE = 2048;
 
 /**
  * Blocks this process, so that no more output piles up. Writing to a full pipe

@@ -10,15 +10,21 @@ import { assertNames, thrownBy } from "../support/facts.ts";
 import { harness, INIT } from "../support/harness.ts";
 import { lineOutput, Pipe } from "../support/pipe.ts";
 
+const NO_LONG_LINES = { onLongLine: () => assert.fail("A line is too long.") };
+
 /** Returns the lines of a text that arrives in chunks of `size` bytes. */
-async function readInChunks(text: string, size: number): Promise<string[]> {
+async function readInChunks(
+  text: string,
+  size: number,
+  options: Parameters<typeof readLines>[1] = NO_LONG_LINES,
+): Promise<string[]> {
   const bytes = new TextEncoder().encode(text);
   const pipe = new Pipe();
   for (let i = 0; i < bytes.length; i += size) {
     pipe.write(bytes.subarray(i, i + size));
   }
   pipe.write(null);
-  return (await Array.fromAsync(readLines(pipe))).flat();
+  return (await Array.fromAsync(readLines(pipe, options))).flat();
 }
 
 Deno.test("lines: a chunk may end anywhere, and the last newline is optional", async () => {
@@ -33,6 +39,21 @@ Deno.test("lines: a chunk may end anywhere, and the last newline is optional", a
 Deno.test("lines: a line may be longer than the buffer", async () => {
   const text = `before\n${"0123456".repeat(100_000)}\nafter`;
   assert.ok((await readInChunks(text, 100_000)).join("\n") === text);
+});
+
+Deno.test("lines: a line above the limit is reported once and skipped, and one at the limit is kept", async () => {
+  const [longest, long] = ["a".repeat(20), "b".repeat(21)];
+  const text = ["first", long, longest, long.repeat(3), "", "last", long];
+  for (let size = 1; size <= 70; size++) {
+    const limits: number[] = [];
+    const lines = await readInChunks(text.join("\n"), size, {
+      initialBufferSize: 4,
+      maxLine: 20,
+      onLongLine: (limit) => limits.push(limit),
+    });
+    assert.deepEqual(lines, ["first", longest, "", "last"]);
+    assert.deepEqual(limits, [20, 20, 20]);
+  }
 });
 
 Deno.test("lines: a line that is not a message is logged briefly and skipped", () => {
@@ -59,7 +80,9 @@ Deno.test("lines: messages of any size are written whole and in order, even to a
   let writes = 0;
   const writer = new MessageWriter({
     writeSync(bytes) {
-      assert.ok(bytes.length <= 4096, "A longer write is not atomic.");
+      assert.ok(bytes.length <= 2240, "A socket may split a longer write.");
+      const isBuffered = bytes.length < 1024 && !bytes.includes(10);
+      assert.ok(!isBuffered, "Deno would keep this chunk even if it threw.");
       if (++writes === 3) throw new Deno.errors.WouldBlock();
       return output.writeSync(bytes);
     },
@@ -113,9 +136,13 @@ Deno.test("lines: a line is delivered as soon as its newline arrives", async () 
     pipe.write(new TextEncoder().encode(chunk));
   }
   pipe.write(null);
-  assert.deepEqual(await Array.fromAsync(readLines(pipe)), [["a"], ["b", "c"], [
-    "d",
-  ]]);
+  assert.deepEqual(await Array.fromAsync(readLines(pipe, NO_LONG_LINES)), [
+    ["a"],
+    ["b", "c"],
+    [
+      "d",
+    ],
+  ]);
 });
 
 /** Creates a writer that records the writes within each `aroundWrite` call. */
@@ -158,14 +185,14 @@ Deno.test("lines: a large burst is written before the tick ends, in pieces that 
 
 Deno.test("lines: a write ends at its last newline, even if that is its first byte", () => {
   const sizes: number[] = [];
-  const bytes = new TextEncoder().encode(`\n${"x".repeat(4096)}\n`);
+  const bytes = new TextEncoder().encode(`\n${"x".repeat(2048)}\n`);
   writeAllSync({
     writeSync({ length }) {
       sizes.push(length);
       return length;
     },
   }, bytes);
-  assert.deepEqual(sizes, [1, 4096, 1]);
+  assert.deepEqual(sizes, [1, 2048, 1]);
 });
 
 Deno.test("lines: a writer sleeps between its attempts on a full pipe", () => {

@@ -107,7 +107,11 @@ export class Process {
   }
 
   async #read(node: Node): Promise<void> {
-    for await (const lines of readLines(this.#stdin, BUFFER_SIZE)) {
+    const options = {
+      initialBufferSize: BUFFER_SIZE,
+      onLongLine: () => this.#clock.fail(new Error("A message is too long.")),
+    };
+    for await (const lines of readLines(this.#stdin, options)) {
       receiveLines(node, lines);
     }
   }
