@@ -9,6 +9,7 @@ import { type Timer } from "../node/runtime.ts";
 import { natural, type Shape, string } from "../protocol/shapes.ts";
 import { elapsed } from "./elapsed.ts";
 import {
+  rangesBeyond,
   type Run,
   runsOf,
   type Sequences,
@@ -22,7 +23,7 @@ import {
  * bulk transfer, because sending them repeatedly would be too expensive.
  */
 const MAX_SMALL_GAP = 100;
-/** The values per second that repairs may send to a peer, and the most at once. */
+/** The values per second that may be resent to a peer, and the most at once. */
 const REPAIR_RATE = 25;
 const REPAIR_BURST = 400;
 /** The time between retries of a transfer request, in ms. */
@@ -50,6 +51,12 @@ const transfer = message("transfer", {
   have: versionVector,
 });
 
+const countValues = (runs: readonly Run<unknown>[]): number =>
+  runs.reduce((sum, [, , values]) => sum + values.length, 0);
+
+const unionOf = (...vectors: VersionVector[]): VersionVector =>
+  rangesBeyond({}, vectors);
+
 /** The options of {@linkcode AntiEntropy}. */
 export interface AntiEntropyOptions<T> {
   /** The shape of a value. */
@@ -72,7 +79,8 @@ export interface AntiEntropyOptions<T> {
  * which peer, and must synchronize again if a message may have been lost.
  *
  * If up to 100 values are missing, they are sent on every synchronization, but
- * in the long run only 25 per second.
+ * in the long run only 25 per second are sent for a second time.
+ *
  * Larger gaps are filled by a bulk transfer, which normally sends the values
  * only once, no matter how often they are requested. The node that lacks the
  * values runs one transfer at a time and repeats a numbered request until it
@@ -123,6 +131,8 @@ export class AntiEntropy<T> {
   #transfer: { peerVector: VersionVector; timer: Timer } | undefined;
   #isReceivingParts = false;
   readonly #allowances = new Map<string, { tokens: number; at: number }>();
+  /** The values that each peer had, or was sent, at the time of a repair. */
+  readonly #offered = new Map<string, VersionVector>();
   /** The last transfer that this node has sent to each peer. */
   readonly #served = new Map<string, { incarnation: string; number: number }>();
 
@@ -218,15 +228,18 @@ export class AntiEntropy<T> {
   push(peer: string, peerVector: VersionVector, among?: VersionVector): void {
     const limit = MAX_SMALL_GAP + 1;
     const runs = this.#known.missing(peerVector, { limit, among });
-    const gap = runs.reduce((sum, [, , values]) => sum + values.length, 0);
+    const gap = countValues(runs);
     if (gap > MAX_SMALL_GAP) {
       this.#node.send(peer, offer({ have: this.#known.versions() }));
     } else if (gap > 0) {
-      const limit = this.#spend(peer, gap);
-      this.#sendRepair(
-        peer,
-        limit < gap ? this.#known.missing(peerVector, { limit, among }) : runs,
-      );
+      // A repair may be a value's only way to the peer, so its first copy is free.
+      const known = this.#known;
+      const offered = this.#offered.get(peer) ?? {};
+      this.#offered.set(peer, unionOf(offered, among ?? known.versions()));
+      const fresh = known.missing(unionOf(peerVector, offered), { among });
+      const limit = this.#spend(peer, gap - countValues(fresh));
+      const repeated = known.missing(peerVector, { limit, among: offered });
+      this.#sendRepair(peer, [...repeated, ...fresh]);
     }
   }
 

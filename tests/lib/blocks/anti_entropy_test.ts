@@ -157,7 +157,17 @@ Deno.test("anti-entropy: a peer that always seems to lack values gets only 25 pe
     }
     return received.splice(0).reduce((sum, { count }) => sum + count, 0);
   };
-  assert.ok(await sentIn(0.4) === 400, "a burst is not limited");
+  assert.equal(await sentIn(0.5), 500, "The first copy and a burst are free.");
   const later = await sentIn(20);
   assert.ok(later >= 490 && later <= 510, `${later} values`);
+});
+
+Deno.test("anti-entropy: values that are repaired for the first time are not limited", async () => {
+  const { cluster, at, received } = await replicas(2000, 10);
+  for (let end = 100; end <= 2000; end += 100) {
+    const had = end > 100 ? { origin: [0, end - 100] } : undefined;
+    at("n0").push("n2", had ?? {}, { origin: [0, end] });
+    await cluster.pass(100);
+  }
+  assert.deepEqual(received, Array(20).fill({ count: 100, isBulk: false }));
 });
