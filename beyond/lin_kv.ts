@@ -13,8 +13,9 @@
  * clock skew, operations are linearizable, each request takes effect at most
  * once, and a node that can reach a majority serves its clients. With
  * `--data-dir`, these guarantees also apply when nodes are killed, even all at
- * once. Without that flag, a killed node forgets its votes and its log, so
- * kills are not tolerated.
+ * once. Without that flag, a killed node forgets its votes and its log, so it
+ * never votes again and only forwards requests. Operations stay linearizable,
+ * but they succeed only while a majority of the nodes has never been killed.
  */
 import {
   array,
@@ -39,6 +40,7 @@ import {
   RpcError,
   run,
   type Shape,
+  SlotLog,
   string,
   tuple,
 } from "../lib/maelstrom.ts";
@@ -183,9 +185,6 @@ export default function linKv(
     integer: true,
   });
   const disk = node.disk();
-  if (disk === undefined) {
-    node.log("warning: without --data-dir, a killed node loses its Raft state");
-  }
 
   const store = new Store();
   const raft = new Raft(node, store, {
@@ -193,6 +192,7 @@ export default function linKv(
     batchInterval: interval,
     electionTimeout: timeout,
     snapshotEvery,
+    mayJoin: disk ? undefined : () => isFirstStart(node),
   });
   watch?.(raft);
 
@@ -225,6 +225,27 @@ export default function linKv(
     throw new RpcError(ErrorCode.notAMember, `${node.id} is not a member`);
   });
   serveMembership(node, raft);
+}
+
+/**
+ * Uses a key in lin-kv to distinguish a node's first start from a restart. A node
+ * that has forgotten its log could help to elect a leader that lacks
+ * acknowledged writes.
+ */
+async function isFirstStart(node: Node): Promise<boolean> {
+  const starts = new SlotLog(node.linKv, `raft/${node.id}`, string);
+  const first = await starts.claim(0, node.incarnation).catch((error) => {
+    if (!isCode(error, ErrorCode.notSupported)) throw error;
+    // Stage 7b runs with `--no-services`, and never kills a node.
+    node.log("warning: without --data-dir or lin-kv, a kill can lose writes");
+    return node.incarnation;
+  });
+  if (first === node.incarnation) return true;
+  node.log(
+    `${node.id} has restarted without its Raft log, so it will not rejoin and ` +
+      "only forwards requests. Run all nodes with --data-dir to survive kills.",
+  );
+  return false;
 }
 
 // ------------------------------------------------------------------ forwarding

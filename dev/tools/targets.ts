@@ -234,6 +234,14 @@ const table = {
     fuzz: false,
     soak: [row("lin-kv, no disk", 5)],
   },
+  "lin-kv-no-disk-kills": {
+    ...raft,
+    flags: "-w lin-kv",
+    // A restarted node never votes again, so a majority may be gone for good.
+    recoversWithinSeconds: undefined,
+    fuzz: false,
+    soak: [row("lin-kv, no disk, kills", 5)],
+  },
   "lists-strict": {
     ...ladder("list-append", "strict-serializable"),
     soak: [row("list-append, strict", 3)],

@@ -83,6 +83,11 @@ export interface RaftOptions {
    * @default 2000
    */
   readonly snapshotEvery?: number;
+  /**
+   * @internal Decides whether this server takes part. Until it resolves to true,
+   * the server ignores all others and never starts an election.
+   */
+  readonly mayJoin?: () => Promise<boolean>;
 }
 
 /** The role of a server. */
@@ -299,7 +304,7 @@ const MAX_SNAPSHOT_BYTES = 256_000_000;
 export class Raft<C, R> {
   readonly #node: Node;
   readonly #machine: RaftMachine<C, R>;
-  readonly #options: Required<Omit<RaftOptions, "disk">>;
+  readonly #options: Required<Omit<RaftOptions, "disk" | "mayJoin">>;
   readonly #append: ReturnType<typeof append<C>>;
   readonly #log: RaftLog<C>;
   #isOpen = false;
@@ -357,7 +362,7 @@ export class Raft<C, R> {
   constructor(
     node: Node,
     machine: RaftMachine<C, R>,
-    { disk, ...options }: RaftOptions = {},
+    { disk, mayJoin, ...options }: RaftOptions = {},
   ) {
     this.#node = node;
     this.#machine = machine;
@@ -393,13 +398,20 @@ export class Raft<C, R> {
     node.onInit(async () => {
       this.#appliedMembers = node.ids;
       if (disk) await this.#open(disk);
-      node.reveal("raft", this);
-      this.#isOpen = true;
-      this.#resetElectionTimeout();
-      // No leader is known yet, so the first election may begin early.
-      this.#electionTicks = 1 + Math.floor(this.#node.random() * ELECTION);
-      node.every(electionTimeout / ELECTION, () => this.#tick());
+      // The reply to `init` must not wait for a service.
+      if (mayJoin) node.after(0, async () => await mayJoin() && this.#join());
+      else this.#join();
     });
+  }
+
+  #join(): void {
+    const node = this.#node;
+    node.reveal("raft", this);
+    this.#isOpen = true;
+    this.#resetElectionTimeout();
+    // No leader is known yet, so the first election may begin early.
+    this.#electionTicks = 1 + Math.floor(node.random() * ELECTION);
+    node.every(this.#options.electionTimeout / ELECTION, () => this.#tick());
   }
 
   async #open(disk: Disk): Promise<void> {
