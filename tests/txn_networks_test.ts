@@ -203,18 +203,24 @@ Deno.test("txn: a starting node waits for lin-tso or all of its peers", async ()
     const delays = cluster.random.pick([[delay, Infinity], [Infinity, delay]]);
     const time = await timeToRestart(cluster, network, delays);
     assert.ok(time >= delay && time <= delay + 2000, `${time} for ${delays}`);
-    assert.doesNotMatch(cluster.log.join("\n"), /override/);
+    assert.doesNotMatch(cluster.log.join("\n"), /wait until/);
   });
 });
 
-// Guarantee: Isolated startup
-Deno.test("txn: an isolated node starts after nine seconds, with a warning", async () => {
+// Guarantee: Startup
+Deno.test("txn: an isolated node holds transactions until it reaches lin-tso or its peers", async () => {
   const seeds = { quick: 1, full: 30 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const time = await timeToRestart(cluster, network, [Infinity, Infinity]);
     assert.ok(time >= CLOCK_TIMEOUT);
-    assert.match(cluster.log.join("\n"), /override/);
-    for (const id of cluster.ids) await transact(cluster, id, [], [id, 1]);
+    const request = { type: "txn", txn: [["w", 1, 1]] };
+    const answers = cluster.ids.map((id) => cluster.submit(id, request));
+    const waiting = () => answers.filter(({ replies }) => !replies[0]).length;
+    await cluster.pass(1000);
+    assert.equal(waiting(), 1);
+    network.heal();
+    await cluster.pass(2000);
+    assert.equal(waiting(), 0);
   });
 });
 

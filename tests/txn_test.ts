@@ -266,14 +266,25 @@ Deno.test("txn: a transaction reads its own write of any falsy value", async () 
   }
 });
 
-// Guarantee: Isolated startup
-Deno.test("txn: an isolated node starts after nine seconds, with a warning", async () => {
-  const cluster = new Cluster(txn, { nodes: 2, fault: { loss: 1 } });
-  await cluster.pass(8000);
-  assert.equal(cluster.isUp("n0"), false);
-  await cluster.pass(1900);
-  assert.equal(cluster.isUp("n0"), true);
-  assert.match(cluster.log.join("\n"), /lin-tso .* may override/);
+// Guarantee: Startup
+Deno.test("txn: an isolated node answers init in time, but holds transactions until its clock is safe", async () => {
+  const cluster = new Cluster(txn, { nodes: 2, latency: 10 });
+  await cluster.ready();
+  await writeOldValues(cluster, "n1");
+  await cluster.pass(100);
+  cluster.fault = { loss: 1 };
+  cluster.start("n1");
+  await cluster.pass(9900);
+  assert.equal(cluster.isUp("n1"), true);
+  assert.match(cluster.log.join("\n"), /wait until lin-tso/);
+  const held = cluster.submit("n1", { type: "txn", txn: [write(1, -1)] });
+  assert.equal(await held.first(1000), undefined);
+  cluster.fault = {};
+  assert.equal((await held.first())?.type, "txn_ok");
+  await cluster.pass(2000);
+  for (const id of cluster.ids) {
+    assert.deepEqual(await transact(cluster, id, read(1)), [-1]);
+  }
 });
 
 /** Starts a cluster, after which lin-tso stops replying. */

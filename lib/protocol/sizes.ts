@@ -27,12 +27,24 @@ export function jsonBytes(value: unknown): number {
     return bytes;
   }
   if (isPlainObject(value)) {
-    // The colons take the place of the commas between keys and values.
-    return jsonBytes(Object.entries(value).flat());
+    let bytes = 1; // Each field adds a colon, and a comma or the last brace.
+    for (const [key, field] of Object.entries(value)) {
+      bytes += jsonBytes(key) + jsonBytes(field) + 2;
+    }
+    return Math.max(bytes, "{}".length);
   }
-  const text = stringify(value) ?? "null";
-  if (value === null || typeof value === "boolean") return text.length;
-  return new TextEncoder().encode(text).length;
+  return utf8Bytes(stringify(value) ?? "null");
+}
+
+/** Counts the bytes of a text, because encoding it would allocate them. */
+function utf8Bytes(text: string): number {
+  let bytes = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    const isSurrogate = code >= 0xd800 && code < 0xe000; // A pair has 4 bytes.
+    if (code >= 0x80) bytes += code < 0x800 || isSurrogate ? 1 : 2;
+  }
+  return bytes;
 }
 
 function isPlainObject(value: unknown): value is object {

@@ -23,3 +23,14 @@ Deno.test("sizes: a value of exactly 32 MB is accepted", () => {
   checkSize(value);
   assert.throws(() => checkSize([value]), { code: 12 });
 });
+
+Deno.test("sizes: accented text is measured without being encoded, which is slow", () => {
+  const { encode } = TextEncoder.prototype;
+  TextEncoder.prototype.encode = () => assert.fail("The text was encoded.");
+  try {
+    const value = { name: "José\n€🐢".repeat(200_000) };
+    assert.equal([...inBatches([value, value])].length, 2);
+  } finally {
+    TextEncoder.prototype.encode = encode;
+  }
+});
