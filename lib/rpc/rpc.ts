@@ -20,10 +20,18 @@ export interface RpcOptions {
    */
   readonly signal?: AbortSignal;
   /**
-   * @internal Whether a reply after the timeout still completes the request. If
-   * none arrives, the promise never settles.
+   * @internal A place for the request to wait after its timeout, instead of
+   * failing. A late reply completes it unless the caller has cleared the map.
    */
-  readonly acceptsLateReply?: boolean;
+  readonly lateCalls?: Map<number, Call>;
+}
+
+/** A request and the callbacks that receive its result. */
+export interface Call {
+  readonly dest: string;
+  readonly request: OutgoingRequest<Body>;
+  readonly resolve: (reply: Body) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 /** The options of a request with retries. */

@@ -41,6 +41,8 @@ const released = Deno.readTextFileSync(`${root}tests/released/surface.txt`)
   .filter((entry) => !entry.endsWith(" help: run.sh workbench"))
   // An index signature declares this name. `subclass_test.ts` checks that it works.
   .filter((entry) => !entry.endsWith(".protected readonly parts: Parts"))
+  // These two options were internal, and no manual has shown them.
+  .filter((entry) => !/ (replyBytes|acceptsLateReply)\?/.test(entry))
   .map((entry) => {
     const [commit, ...words] = entry.split(" ");
     const line = words.join(" ").replace("help: workbench ", "help: run.sh ");

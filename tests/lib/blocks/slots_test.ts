@@ -53,11 +53,13 @@ Deno.test("slots: a node recognizes its own claim after the reply is lost", asyn
 
 for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
   for (const expected of [128, undefined]) {
-    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and a few more if the log is long`, async () => {
+    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and two more if the log is long`, async () => {
       const { cluster, ask, put } = createCluster();
       await cluster.ready();
       for (let i = 0; i < count; i++) await put(i, `${i}`);
       await put(count + 1, "behind a gap");
+      // These requests open the window, which a burst would otherwise wait for.
+      for (let i = 0; i < 4; i++) await ask("n0", (log) => log.read(0));
       const before = cluster.now();
       const slots = await ask("n0", (log) => log.readFrom(0, expected));
       const values = Array.from({ length: count }, (_, i) => `${i}`);
@@ -65,7 +67,7 @@ for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
       const rounds = 1 + Math.floor(count / (expected ?? Infinity));
       const took = cluster.now() - before;
       assert.ok(
-        took <= (rounds * 3 + (count > 256 ? 3 : 0)) * 2 * LATENCY,
+        took <= (rounds * 3 + (count > 256 ? 2 : 0)) * 2 * LATENCY,
         `${took} ms`,
       );
       const last = await ask("n0", (log) => log.readFrom(count - 1));
