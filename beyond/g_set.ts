@@ -8,10 +8,11 @@
  * protocol needs no sequence numbers, acknowledgments or retries. Later gossip
  * makes up for any lost message.
  *
- * Even under partitions, message loss, duplication, reordering and pauses,
- * every request is answered immediately, and every accepted element eventually
- * reaches all nodes. Killing a node loses only the elements that no other node
- * has received.
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, every acknowledged element eventually reaches all nodes. A node writes
+ * an element to its log in lin-kv before it acknowledges it, and replays that
+ * log after a restart. With `--no-durable`, it answers immediately instead, and
+ * a killed node loses the elements that no other node has received.
  */
 import {
   array,
@@ -22,6 +23,7 @@ import {
   message,
   type Node,
   run,
+  WriteAheadLog,
 } from "../lib/maelstrom.ts";
 
 /**
@@ -35,13 +37,14 @@ const state = message("state", { elements: array(json) });
 export default function gSet(node: Node): void {
   /** The time between a node's gossip messages, in ms. */
   const interval = node.option("gossip-interval", { default: 500, min: 1 });
+  const isDurable = !node.flag("no-durable", "keep elements only in memory");
 
   /**
    * The elements, keyed by canonical JSON so that equal values are stored only
    * once.
    */
   const set = new Map<string, unknown>();
-  node.reveal("sets", { elements: set, isLasting: false });
+  node.reveal("sets", { elements: set, isLasting: isDurable });
 
   /** Adds the given elements to this node's set. */
   function merge(elements: readonly unknown[]): void {
@@ -49,6 +52,15 @@ export default function gSet(node: Node): void {
   }
 
   const elements = () => [...set.values()];
+
+  const log = isDurable
+    ? new WriteAheadLog(node, {
+      kv: node.linKv,
+      name: "g-set",
+      value: json,
+      apply: merge,
+    })
+    : undefined;
 
   node.on(state, ({ elements }) => merge(elements));
 
@@ -65,12 +77,16 @@ export default function gSet(node: Node): void {
   });
 
   node.serve("g-set", {
-    add({ element }) {
+    async add({ element }) {
       checkSize(element);
-      merge([element]);
+      if (log) await log.append(element); // Calls `merge` once written.
+      else merge([element]);
       return { type: "add_ok" };
     },
-    read: () => ({ type: "read_ok", value: elements() }),
+    async read() {
+      await log?.recovered;
+      return { type: "read_ok", value: elements() };
+    },
   });
 }
 

@@ -141,8 +141,8 @@ Deno.test("broadcast: after a partition heals, each value crosses about once per
   }
 });
 
-Deno.test("broadcast: --durable neither renumbers nor resends values after a restart", async () => {
-  const observed = new Observed({ nodes: 3, latency: 10, args: ["--durable"] });
+Deno.test("broadcast: a node neither renumbers nor resends values after a restart", async () => {
+  const observed = new Observed({ nodes: 3, latency: 10 });
   const { cluster, copies } = observed;
   await observed.load(["n1"], 1000);
   copies.clear();
@@ -164,7 +164,7 @@ Deno.test("broadcast: --durable neither renumbers nor resends values after a res
 const RESTART_WINDOW = 2000;
 
 for (const restarted of ["n0", "n2"]) {
-  Deno.test(`broadcast: with --durable, ${restarted} reads all values within two seconds of a restart`, async () => {
+  Deno.test(`broadcast: ${restarted} reads all values within two seconds of a restart`, async () => {
     for (
       const downtime of listed({
         quick: [0, 5000],
@@ -172,8 +172,7 @@ for (const restarted of ["n0", "n2"]) {
       })
     ) {
       for (const count of [10, 1000]) {
-        const args = ["--durable"];
-        const observed = new Observed({ nodes: 5, latency: 100, args });
+        const observed = new Observed({ nodes: 5, latency: 100 });
         const { cluster } = observed;
         await observed.load(cluster.ids, count);
         cluster.kill(restarted);
@@ -187,8 +186,8 @@ for (const restarted of ["n0", "n2"]) {
   });
 }
 
-Deno.test("broadcast: with --durable, a node that restarts in isolation reads only its own values until the partition heals", async () => {
-  const observed = new Observed({ nodes: 3, latency: 10, args: ["--durable"] });
+Deno.test("broadcast: a node that restarts in isolation reads only its own values until the partition heals", async () => {
+  const observed = new Observed({ nodes: 3, latency: 10 });
   const { cluster } = observed;
   await observed.load(["n1", "n2"], 4);
   assert.equal((await observed.read("n2")).length, 4);
@@ -227,7 +226,7 @@ for (
   Deno.test(`broadcast: no value waits longer than --max-wait ${maxWait}`, async () => {
     for (const latency of [0, 100, 400]) {
       for (const meanGap of [30, 1000]) {
-        const args = ["--max-wait", `${maxWait}`];
+        const args = ["--no-durable", "--max-wait", `${maxWait}`];
         const scenario = { nodes: 5, latency, args };
         const observed = new Observed(scenario, { tracksArrivals: true });
         const { cluster } = observed;
@@ -282,7 +281,8 @@ Deno.test("broadcast: gossip costs a node one message per tick, and ends after t
 
 Deno.test("broadcast: a backlog crosses a one-way link at once, but is not repeated over a cut one", async () => {
   const backlog = 5000;
-  const cluster = new Cluster(broadcast, { nodes: 3, latency: 10 });
+  const args = ["--no-durable"];
+  const cluster = new Cluster(broadcast, { nodes: 3, latency: 10, args });
   await cluster.pass(2000);
   const valuesSent = (from: string, to: string): number[] =>
     cluster.sent

@@ -16,7 +16,7 @@ async function countAt(cluster: Cluster, id: string): Promise<number> {
   return (messages as unknown[]).length;
 }
 
-for (const args of [[], ["--durable"]]) {
+for (const args of [[], ["--no-durable"]]) {
   Deno.test(`broadcast: equal values are sent once, with ${args[0] ?? "no flags"}`, async () => {
     const cluster = await Cluster.start(broadcast, ...args);
     for (let round = 0; round < 2; round++) {
@@ -40,7 +40,7 @@ for (const args of [[], ["--durable"]]) {
 }
 
 Deno.test("broadcast: a repeated value is not acknowledged before it is durable", async () => {
-  const cluster = await Cluster.start(broadcast, "--durable");
+  const cluster = await Cluster.start(broadcast);
   await cluster.pass(1000);
   cluster.isLost = (_src, dest) => dest === "lin-kv";
   const answers = [send(cluster, "n1", 1), send(cluster, "n1", 1)];

@@ -110,7 +110,7 @@ Deno.test("broadcast: every acknowledged value reaches every node and appears on
 
 // Guarantee: Partitions
 Deno.test("broadcast: during a partition, values spread among the nodes that can reach each other", async () => {
-  for (const args of MODES) {
+  for (const args of [...MODES, ["--no-durable"]]) {
     const limits = { "time per link": TIME_PER_HOP };
     const options = { seeds: { quick: 4, full: 100 }, args, limits };
     await assertBounds(broadcast, options, async (cluster, network) => {
@@ -159,8 +159,9 @@ Deno.test("broadcast: a backlog of any size crosses a link in the same time, how
 });
 
 // Guarantee: Kills
-Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
-  for (const args of listed({ quick: [[]], all: MODES })) {
+Deno.test("broadcast: with --no-durable, a killed node loses only the values that no other node has", async () => {
+  for (const mode of listed({ quick: [[]], all: MODES })) {
+    const args = ["--no-durable", ...mode];
     const options = { seeds: { quick: 1, full: 20 }, args };
     await onDrawnNetworks(broadcast, options, async (cluster, network) => {
       const clients = new Clients(cluster);
@@ -181,8 +182,8 @@ Deno.test("broadcast: a killed node loses only the values that no other node has
 });
 
 // Guarantee: Durability
-Deno.test("broadcast: with --durable, an acknowledged value survives even if all nodes are killed", async () => {
-  const options = { seeds: { quick: 2, full: 40 }, args: ["--durable"] };
+Deno.test("broadcast: an acknowledged value survives even if all nodes are killed", async () => {
+  const options = { seeds: { quick: 2, full: 40 } };
   await onDrawnNetworks(broadcast, options, async (cluster, network) => {
     const clients = new Clients(cluster);
     for (let round = 1; round <= 3; round++) {
@@ -267,7 +268,7 @@ Deno.test("broadcast: a follower takes over within 1.35 s of the last batch of a
 Deno.test("broadcast: without faults, a value waits at most --max-wait under any load", async () => {
   for (const maxWait of listed({ quick: [115], all: [0, 115, 600, 1300] })) {
     const seeds = { quick: 2, full: 20 };
-    const args = [`--max-wait=${maxWait}`];
+    const args = ["--no-durable", `--max-wait=${maxWait}`];
     const options = { seeds, args, limits: { wait: maxWait } };
     await assertBounds(broadcast, options, async (cluster, network) => {
       const { ids, random } = cluster;
@@ -298,9 +299,9 @@ Deno.test("broadcast: without faults, a value waits at most --max-wait under any
   }
 });
 
-Deno.test("broadcast: with --durable, a restarted node has all values again within two seconds", async () => {
+Deno.test("broadcast: a restarted node has all values again within two seconds", async () => {
   const seeds = { quick: 1, full: 40 };
-  const options = { seeds, args: ["--durable"], limits: { time: 2000 } };
+  const options = { seeds, limits: { time: 2000 } };
   await assertBounds(broadcast, options, async (cluster) => {
     const { ids, random } = cluster;
     const clients = new Clients(cluster);

@@ -13,6 +13,8 @@ interface Sent extends Body {
 
 interface Setup {
   readonly args?: readonly string[];
+  /** Whether the node runs without `--no-durable`, by default false. */
+  readonly isDurable?: boolean;
   /** The size of the cluster, by default 3. */
   readonly nodes?: number;
   readonly linKv?: LinearizableStore;
@@ -33,11 +35,11 @@ class Subject {
 
   constructor(
     readonly id: string,
-    { args = [], nodes = 3, linKv }: Setup = {},
+    { args = [], isDurable = false, nodes = 3, linKv }: Setup = {},
   ) {
     const { clock } = this;
     this.node = new Node({
-      args,
+      args: isDurable ? args : ["--no-durable", ...args],
       now: () => clock.now + this.skew,
       random: () => 0.5,
       setTimer: (callback, ms) => clock.setTimer(callback, ms),
@@ -403,13 +405,13 @@ Deno.test("broadcast: a follower stops holding values if no batch follows a roun
   assert.deepEqual(summary(await n1.pass(1)), ["submit n0 b"]);
 });
 
-// ------------------------------------------------------------------- --durable
+// ------------------------------------------------------------------ durability
 
 Deno.test("broadcast: a durable node restores its log, offers it in the first repair, and continues its numbering", async () => {
   const linKv = new LinearizableStore();
   const value = { by: "an earlier incarnation", values: ["a"] };
   linKv.apply({ type: "write", key: "broadcast/n1/0", value });
-  const n1 = new Subject("n1", { args: ["--durable"], linKv });
+  const n1 = new Subject("n1", { isDurable: true, linKv });
   assert.deepEqual((await n1.request({ type: "read" })).messages, ["a"]);
   n1.heartbeat(0);
   assert.deepEqual(summary(await n1.pass(1)), ["repair n0 a"]);
@@ -419,15 +421,15 @@ Deno.test("broadcast: a durable node restores its log, offers it in the first re
 });
 
 Deno.test("broadcast: a durable node neither acknowledges nor sends a value before lin-kv has it", async () => {
-  const n1 = new Subject("n1", { args: ["--durable"] });
+  const n1 = new Subject("n1", { isDurable: true });
   n1.receive("c0", { type: "broadcast", message: "a", msg_id: 1 });
   assert.ok((await n1.pass(300)).every(({ dest }) => dest === "lin-kv"));
 });
 
 Deno.test("broadcast: the simulator sees a node's values, and whether they must survive a kill", async () => {
   for (const isLasting of [false, true]) {
-    const args = isLasting ? ["--durable"] : [];
-    const n0 = new Subject("n0", { args, linKv: new LinearizableStore() });
+    const linKv = new LinearizableStore();
+    const n0 = new Subject("n0", { isDurable: isLasting, linKv });
     const reply = await n0.request({ type: "broadcast", message: 7 });
     assert.equal(reply.type, "broadcast_ok");
     const elements = new Map([["7", 7]]);

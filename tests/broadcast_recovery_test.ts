@@ -1,10 +1,10 @@
-/** Tests the reads of `broadcast.ts --durable` while a node recovers its log. */
+/** Tests the reads of `broadcast.ts` while a node recovers its log. */
 import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { Cluster } from "./support/cluster.ts";
 
-Deno.test("broadcast --durable: no read succeeds until the log is recovered, however long that takes", async () => {
-  const cluster = new Cluster(broadcast, { args: ["--durable"] });
+Deno.test("broadcast: no read succeeds until the log is recovered, however long that takes", async () => {
+  const cluster = new Cluster(broadcast);
   await cluster.ready();
   await cluster.request("n0", { type: "broadcast", message: 7 });
 

@@ -24,7 +24,11 @@ class BroadcastCluster extends Cluster {
 }
 
 const cluster = (nodes: number, args: readonly string[]) =>
-  new BroadcastCluster(broadcast, { nodes, args, latency: 100 });
+  new BroadcastCluster(broadcast, {
+    nodes,
+    args: ["--no-durable", ...args],
+    latency: 100,
+  });
 
 function script(
   name: string,

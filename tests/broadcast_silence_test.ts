@@ -37,26 +37,39 @@ Deno.test("broadcast: five seconds after a heal, nodes send only heartbeats", as
   }
 });
 
-Deno.test("broadcast: thirty seconds after a node has died, gossip costs less than the heartbeats", async () => {
-  for (const nodes of SIZES) {
-    for (const [dead, alive] of [["n0", "n1"], ["n1", "n0"]]) {
-      const cluster = new Cluster(broadcast, { nodes, latency: 100 });
-      cluster.kill(dead);
-      await broadcastAt(cluster, alive, alive);
-      await cluster.pass(26_000);
-      const overhead = await overheadOf(cluster);
-      assert.ok(
-        Math.max(...overhead) < 2,
-        `${overhead} without ${dead} of ${nodes}`,
-      );
+// By default, version vectors are shorter, and so are the heartbeats.
+const GOSSIP_COSTS = [
+  { args: [], limit: 2.1, cost: "at most about as much as the heartbeats" },
+  {
+    args: ["--no-durable"],
+    limit: 2,
+    cost: "less than the heartbeats with --no-durable",
+  },
+];
+
+for (const { args, limit, cost } of GOSSIP_COSTS) {
+  Deno.test(`broadcast: thirty seconds after a node has died, gossip costs ${cost}`, async () => {
+    for (const nodes of SIZES) {
+      for (const [dead, alive] of [["n0", "n1"], ["n1", "n0"]]) {
+        const cluster = new Cluster(broadcast, { nodes, latency: 100, args });
+        cluster.kill(dead);
+        await broadcastAt(cluster, alive, alive);
+        await cluster.pass(26_000);
+        const overhead = await overheadOf(cluster);
+        assert.ok(
+          Math.max(...overhead) < limit,
+          `${overhead} without ${dead} of ${nodes}`,
+        );
+      }
     }
-  }
-});
+  });
+}
 
 Deno.test("broadcast: after gossip has slowed down, values still cross a single link between followers", async () => {
   const cluster = new Cluster(broadcast, { nodes: 5, latency: 100 });
   let bridge: string[] = [];
   cluster.isLost = (src, dest) =>
+    src !== "lin-kv" && dest !== "lin-kv" &&
     (src < "n2") !== (dest < "n2") &&
     !(bridge.includes(src) && bridge.includes(dest));
   async function assertCountWithin(ms: number, count: number): Promise<void> {

@@ -33,10 +33,8 @@ async function assertConverges(
 }
 
 /** Flags that select each way in which values travel. */
-const MODES = [[], ["--max-wait", "0"], ["--max-wait", "1000"], [
-  "--fan-out",
-  "1",
-]];
+const MODES = [[], ["--max-wait=0"], ["--max-wait=1000"], ["--fan-out=1"]]
+  .flatMap((args) => [args, ["--no-durable", ...args]]);
 
 async function read(cluster: Cluster, id: string): Promise<number[]> {
   const { messages } = await cluster.request(id, { type: "read" });
@@ -79,8 +77,8 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
 });
 
 // Guarantee: Kills
-Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
-  const cluster = await Cluster.start(broadcast);
+Deno.test("broadcast: with --no-durable, a killed node loses only the values that no other node has", async () => {
+  const cluster = await Cluster.start(broadcast, "--no-durable");
   const values = await broadcastValues(cluster);
   await cluster.recover();
   for (const id of NODES) {
@@ -95,11 +93,9 @@ Deno.test("broadcast: a killed node loses only the values that no other node has
 });
 
 // Guarantee: Durability
-Deno.test("broadcast: with --durable, an acknowledged value survives even if all nodes are killed", async () => {
+Deno.test("broadcast: an acknowledged value survives even if all nodes are killed", async () => {
   for await (
-    const cluster of clustersOf(broadcast, sized({ quick: 3, full: 12 }), {
-      args: ["--durable"],
-    })
+    const cluster of clustersOf(broadcast, sized({ quick: 3, full: 12 }))
   ) {
     const acknowledged: number[] = [];
     await underFaults(cluster, ALL_FAULTS, async (id, message) => {
@@ -122,8 +118,9 @@ Deno.test("broadcast: with --durable, an acknowledged value survives even if all
   }
 });
 
-Deno.test("broadcast: a node stores a value and replies at once", async () => {
-  const cluster = new Cluster(broadcast, { nodes: 3, latency: 100 });
+Deno.test("broadcast: with --no-durable, a node stores a value and replies at once", async () => {
+  const args = ["--no-durable"];
+  const cluster = new Cluster(broadcast, { nodes: 3, latency: 100, args });
   await cluster.request("n2", { type: "topology", topology: { n2: ["n1"] } });
   await cluster.request("n2", { type: "broadcast", message: 1 });
   assert.deepEqual(await read(cluster, "n2"), [1]);
@@ -131,7 +128,8 @@ Deno.test("broadcast: a node stores a value and replies at once", async () => {
 });
 
 /** Broadcasts 460 values in 4.6 s, and returns the messages of five nodes. */
-async function trafficWith(...args: string[]): Promise<Cluster["sent"]> {
+async function trafficWith(...flags: string[]): Promise<Cluster["sent"]> {
+  const args = ["--no-durable", ...flags];
   const cluster = new Cluster(broadcast, { nodes: 5, latency: 50, args });
   for (let message = 0; message < 460; message++) {
     cluster.submit(cluster.ids[message % 5], { type: "broadcast", message });
@@ -162,7 +160,7 @@ Deno.test("broadcast: with a long --max-wait, a round costs one message to and f
 Deno.test("broadcast: idle nodes send nothing but the root's heartbeats", async () => {
   const cluster = new Cluster(broadcast, {
     nodes: 5,
-    args: ["--fan-out", "2"],
+    args: ["--no-durable", "--fan-out", "2"],
   });
   await cluster.pass(9000);
   assert.ok(
@@ -180,8 +178,8 @@ Deno.test("broadcast: values cross a cut link through a third node", async () =>
 });
 
 for (const [network, fault] of NETWORKS) {
-  Deno.test(`broadcast: --durable survives a restart of all nodes ${network}`, async () => {
-    const cluster = await Cluster.start(broadcast, "--durable");
+  Deno.test(`broadcast: values survive a restart of all nodes ${network}`, async () => {
+    const cluster = await Cluster.start(broadcast);
     cluster.fault = fault;
     const values = await broadcastValues(cluster);
     await cluster.restart(NODES);

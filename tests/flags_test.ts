@@ -21,6 +21,7 @@ const FLAGS: [Program, flag: string, valid: string[], invalid: string[]][] = [
     " --durable",
   ]],
   [broadcast, "--durable", ["", " --fan-out 2"], ["=yes", "s", " --durable"]],
+  [broadcast, "--no-durable", ["", " --fan-out 2"], ["=yes", " --durable"]],
   [counter, "--commit-interval", [" 0", " 1000"], [" 1001"]],
   [counter, "--gossip-interval", [" 1"], [" 0", " Infinity"]],
   [kafka, "--commit-interval", [" 0", " 1000"], [" 1001"]],

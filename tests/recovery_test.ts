@@ -19,9 +19,9 @@ const CLAIMS: readonly [
 ][] = [
   ["echo", [], 2000, 0],
   ["unique_ids", [], 2000, 0],
-  ["broadcast", [], 2000, 10_000],
-  ["broadcast", ["--max-wait=3000"], 2000, 10_000],
-  ["broadcast", ["--durable"], 10_000, 10_000],
+  ["broadcast", ["--no-durable"], 2000, 10_000],
+  ["broadcast", ["--no-durable", "--max-wait=3000"], 2000, 10_000],
+  ["broadcast", [], 10_000, 10_000],
   ["counter", [], 10_000, 10_000],
   ["kafka", [], 10_000, 10_000],
   ["txn", [], 2000, 1500],

@@ -48,7 +48,6 @@ const SPECIAL_TRIALS: readonly Trial[] = [
   {
     program: "broadcast.ts",
     flags: "-w broadcast --nemesis kill",
-    nodeArguments: "--durable",
     mustBeValid: true,
   },
   {

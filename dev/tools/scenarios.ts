@@ -49,7 +49,7 @@ export function parseScenariosOptions(args: readonly string[]) {
 
 /** The solutions in the charts, which would be unreadable with all of them. */
 const DRAWN = [
-  "broadcast.ts",
+  "broadcast.ts --no-durable",
   "counter.ts, g-counter",
   "kafka.ts",
   "txn.ts",

@@ -58,17 +58,31 @@ const row = (
 
 const broadcast: Claims = {
   program: "broadcast.ts",
-  flags: "-w broadcast --check-sessions --allow-loss-on-kill",
+  flags: "-w broadcast --check-sessions",
   faults: allFaults,
-  recoversWithinSeconds: LOCAL,
+  recoversWithinSeconds: COORDINATED,
 };
 
-const broadcastWaiting = (ms: number): Target => ({
-  ...broadcast,
-  nodeArguments: ["--max-wait", `${ms}`],
-  fuzz: false,
-  soak: [row(`broadcast --max-wait ${ms}`, 9, "--rate 30")],
+const gSet: Claims = {
+  program: "beyond/g_set.ts",
+  flags: "-w g-set --check-sessions",
+  faults: allFaults,
+  recoversWithinSeconds: COORDINATED,
+};
+
+/** Returns the claims of a solution that runs with `--no-durable`. */
+const inMemory = (claims: Claims): Claims => ({
+  ...claims,
+  flags: `${claims.flags} --allow-loss-on-kill`,
+  recoversWithinSeconds: LOCAL,
+  nodeArguments: ["--no-durable"],
 });
+
+function broadcastWaiting(claims: Claims, ms: number): Target {
+  const nodeArguments = [...claims.nodeArguments ?? [], "--max-wait", `${ms}`];
+  const soak = [row(`broadcast ${nodeArguments.join(" ")}`, 9, "--rate 30")];
+  return { ...claims, nodeArguments, fuzz: false, soak };
+}
 
 const counter = (workload: string, nodes: number): Target => ({
   program: "counter.ts",
@@ -145,27 +159,24 @@ const table = {
   },
   "broadcast": {
     ...broadcast,
-    fuzz: "--vary max-wait=0..1000",
     soak: [
       row("broadcast, 5 nodes", 5, "--rate 30"),
       row("broadcast, 25 nodes", 25, "--rate 50"),
     ],
   },
-  "broadcast-durable": {
-    ...broadcast,
-    flags: "-w broadcast --check-sessions",
-    recoversWithinSeconds: COORDINATED,
-    nodeArguments: ["--durable"],
-    soak: [row("broadcast --durable", 5, "--rate 30")],
+  "broadcast-batched": broadcastWaiting(broadcast, 1000),
+  "broadcast-eager": broadcastWaiting(broadcast, 0),
+  "broadcast-in-memory": {
+    ...inMemory(broadcast),
+    fuzz: "--vary max-wait=0..1000",
+    soak: [row("broadcast --no-durable", 5, "--rate 30")],
   },
-  "broadcast-batched": broadcastWaiting(1000),
-  "broadcast-eager": broadcastWaiting(0),
-  "g-set": {
-    program: "beyond/g_set.ts",
-    flags: "-w g-set --check-sessions --allow-loss-on-kill",
-    faults: allFaults,
-    recoversWithinSeconds: LOCAL,
-    soak: [row("g-set", 5, "--rate 30")],
+  "broadcast-in-memory-batched": broadcastWaiting(inMemory(broadcast), 1000),
+  "broadcast-in-memory-eager": broadcastWaiting(inMemory(broadcast), 0),
+  "g-set": { ...gSet, soak: [row("g-set", 5, "--rate 30")] },
+  "g-set-in-memory": {
+    ...inMemory(gSet),
+    soak: [row("g-set --no-durable", 5, "--rate 30")],
   },
   "g-counter": counter("g-counter", 3),
   "pn-counter": counter("pn-counter", 5),
@@ -198,7 +209,7 @@ const table = {
     fuzz: false,
     soak: [row("txn, read committed, 5 nodes", 5)],
   },
-  "broadcast-replies": neverDrops("-w broadcast", "broadcast", "--durable"),
+  "broadcast-replies": neverDrops("-w broadcast", "broadcast"),
   "counter-replies": neverDrops("-w g-counter", "counter"),
   "kafka-replies": neverDrops("-w kafka", "kafka"),
   "txn-replies": neverDrops(txn("read-committed").flags, "txn"),

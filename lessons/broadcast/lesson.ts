@@ -243,7 +243,7 @@ export const broadcast: Lesson = {
         {
           trial: "Drop 5% of messages",
           title: "Nodes detect and repair losses quickly",
-          flags: `${largeCluster} --p-loss 0.05`,
+          flags: `${largeCluster} --p-loss 0.05 -- --no-durable`,
           seed: "lesson",
           valid: 4,
           below: { median: 250, max: 2500, msgsPerOp: 5 },
@@ -252,15 +252,15 @@ export const broadcast: Lesson = {
           trial: "Pause nodes",
           title: "Another node takes over from a paused root",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
-            "--latency 20 --nemesis pause --nemesis-interval 3",
+            "--latency 20 --nemesis pause --nemesis-interval 3 -- --no-durable",
           seed: "lesson",
           valid: 5,
           below: { max: 1000 },
         },
         {
           trial: "Optimize for latency",
-          title: "The default setting delivers every value within 200 ms",
-          flags: largeCluster,
+          title: "The default wait delivers every value within 200 ms",
+          flags: `${largeCluster} -- --no-durable`,
           seed: "lesson",
           valid: 2,
           below: { msgsPerOp: 3, median: 120, max: 200 },
@@ -269,18 +269,17 @@ export const broadcast: Lesson = {
           trial: "Optimize for fewer messages",
           title:
             "With a longer wait, the cluster sends less than one message per operation",
-          flags: `${largeCluster} -- --max-wait 1300`,
+          flags: `${largeCluster} -- --no-durable --max-wait 1300`,
           seed: "lesson",
           valid: 2,
           below: { msgsPerOp: 1, median: 1000, max: 2000 },
         },
         {
           trial: "All faults at once",
-          title: "Every value that survives on some node reaches all nodes",
+          title: "Every acknowledged value reaches all nodes",
           flags: "-w broadcast --node-count 5 --rate 10 --time-limit 10 " +
             "--latency 20 --nemesis partition,kill,pause " +
-            "--nemesis-interval 3 --p-loss 0.1 --p-duplicate 0.1 " +
-            "--allow-loss-on-kill",
+            "--nemesis-interval 3 --p-loss 0.1 --p-duplicate 0.1",
           seed: "lesson",
           valid: 10,
         },

@@ -26,8 +26,9 @@ const network = "--p-loss 0.05 --p-duplicate 0.05 --latency 20 " +
 
 const faults = {
   "partition, pause": "--nemesis partition,pause",
-  "partition, pause, kill (except elements that only killed nodes had)":
-    "--nemesis partition,pause,kill --forgive-victims",
+  "partition, pause, kill": "--nemesis partition,pause,kill",
+  "partition, pause, kill with --no-durable (except elements that only killed nodes had)":
+    "--nemesis partition,pause,kill --forgive-victims -- --no-durable",
 };
 
 for (const [name, flags] of Object.entries(faults)) {
@@ -35,7 +36,7 @@ for (const [name, flags] of Object.entries(faults)) {
     for (const seed of searchSeeds(tries(20))) {
       const result = await run(
         seed,
-        `${network} ${flags} --nemesis-interval 3 --check-sessions`,
+        `${network} --nemesis-interval 3 --check-sessions ${flags}`,
       );
       const text = `seed ${seed}: ${result.explanation.join("\n")}`;
       assert.equal(result.valid, true, text);

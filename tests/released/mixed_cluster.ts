@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
-import { type Node, type Program } from "@glomers/maelstrom";
+import { type Node, type Program, type Runtime } from "@glomers/maelstrom";
 import { type RunOptions } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Simulation } from "@glomers/cluster/simulation";
@@ -27,6 +27,19 @@ export async function importBuild(
   const { Node } = await import(`${root}lib/maelstrom.ts`);
   return { program, Node };
 }
+
+/** Returns a build whose nodes have some parts of their runtime replaced. */
+export const withRuntime = (
+  build: Build,
+  replace: (runtime: Runtime) => Partial<Runtime>,
+): Build => ({
+  ...build,
+  Node: class extends build.Node {
+    constructor(runtime: Runtime) {
+      super({ ...runtime, ...replace(runtime) });
+    }
+  },
+});
 
 /** Imports those of the programs that a release has, and maps paths to them. */
 export async function importRelease(

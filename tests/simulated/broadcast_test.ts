@@ -69,7 +69,7 @@ script("values reach every node of a deep tree", 700, async (cluster) => {
   cluster.broadcast("n699", 1);
   await cluster.pass(601);
   await cluster.assertAllRead(1);
-});
+}, ["--no-durable"]);
 
 // ------------------------------------------------------------ unusual requests
 
@@ -162,7 +162,7 @@ const twoForms = ['{"a":1,"b":2}', '{"b":2,"a":1}'].map((message, node) => {
   return [node, body] satisfies [number, typeof body];
 });
 
-for (const args of [[], ["--durable"], ["--max-wait", "0"]]) {
+for (const args of [[], ["--no-durable"], ["--max-wait", "0"]]) {
   Deno.test(`broadcast ${args}: unusual requests do not break a node`, async () => {
     await fc.assert(
       fc.asyncProperty(
@@ -230,27 +230,32 @@ script(
     await cluster.pass(9_000);
     await cluster.assertAllRead("n0 knows too");
   },
+  ["--no-durable"],
 );
 
 const patient = ["--max-wait", "3000"];
 
-Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", async () => {
-  const { valid, net, journal } = await recorded(
-    "--time-limit 10 --seed economy",
-  );
-  assert.equal(valid, true);
-  assert(Number(net.servers.msgsPerOp) < 2.9, `${net.servers.msgsPerOp}`);
-  const digests = journal.events.filter(({ type, packet }) =>
-    type === "send" && packet.body.type === "digest"
-  );
-  assert.equal(digests.length, 0, "nothing is lost");
-});
+for (
+  const [flag, limit] of [["--durable", 4], ["--no-durable", 2.9]] as const
+) {
+  Deno.test(`broadcast ${flag}: one fault-free run meets the limits of both 3d and 3e`, async () => {
+    const { valid, net, journal } = await recorded(
+      `--time-limit 10 --seed economy -- ${flag}`,
+    );
+    assert.equal(valid, true);
+    assert(Number(net.servers.msgsPerOp) < limit, `${net.servers.msgsPerOp}`);
+    const digests = journal.events.filter(({ type, packet }) =>
+      type === "send" && packet.body.type === "digest"
+    );
+    assert.equal(digests.length, 0, "nothing is lost");
+  });
+}
 
 Deno.test("broadcast: a deep tree has one active root and few duplicate values", async () => {
   // A fan-out of 3 makes this tree as deep as one with 1,600 nodes.
   const seconds = sized({ quick: 4, full: 10 });
   const { journal } = await recorded(
-    `--time-limit ${seconds} --seed deep -- --fan-out 3`,
+    `--time-limit ${seconds} --seed deep -- --no-durable --fan-out 3`,
   );
   const sent = journal.events.filter(({ type }) => type === "send")
     .map(({ packet }) => packet.body);
@@ -271,7 +276,7 @@ Deno.test("broadcast: the lowest latency is one hop", async () => {
     ...LIGHTER,
     seed: "direct",
     delivery: "independent",
-    args: ["--max-wait", "0"],
+    args: ["--no-durable", "--max-wait", "0"],
   });
   assert(figures.stable!.max <= 101);
 });
@@ -282,7 +287,7 @@ Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
       ...LARGE,
       seed: "dial",
       timeLimit: sized({ quick: 2, full: 3 }),
-      args: ["--max-wait", `${maxWait}`],
+      args: ["--no-durable", "--max-wait", `${maxWait}`],
     });
     return net.servers.msgCount;
   };
@@ -312,7 +317,7 @@ const faults = {
   },
 };
 
-Deno.test("broadcast: --durable loses no value when nodes are killed", async () => {
+Deno.test("broadcast: no value is lost when nodes are killed", async () => {
   for (const seed of triedSeeds(["a", "b", "c"])) {
     await simulate(broadcast, {
       ...LARGE,
@@ -326,12 +331,11 @@ Deno.test("broadcast: --durable loses no value when nodes are killed", async () 
       pDuplicate: 0.05,
       latency: 50,
       latencyDist: "exponential",
-      args: ["--durable"],
     });
   }
 });
 
-Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", async () => {
+Deno.test("broadcast: restarted nodes catch up within 10 s", async () => {
   for (const seed of triedSeeds(["a", "b", "c"])) {
     await simulate(broadcast, {
       ...LARGE,
@@ -343,12 +347,11 @@ Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", asy
       nemesisInterval: 5,
       pLoss: 0.1,
       latency: 20,
-      args: ["--durable"],
     });
   }
 });
 
-Deno.test("broadcast: with --durable, a lost reply delays recovery by only a second", async () => {
+Deno.test("broadcast: a lost reply delays recovery by only a second", async () => {
   for (const seed of triedSeeds(["d/1", "d/2", "d/3"])) {
     await simulate(broadcast, {
       ...LARGE,
@@ -361,7 +364,6 @@ Deno.test("broadcast: with --durable, a lost reply delays recovery by only a sec
       pLoss: 0.05,
       latency: 500,
       latencyDist: "exponential",
-      args: ["--durable"],
     });
   }
 });
@@ -380,7 +382,6 @@ Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", a
       pDuplicate: 0.05,
       latency: 20,
       latencyDist: "exponential",
-      forgiveVictims: true,
       args: patient,
     });
   }

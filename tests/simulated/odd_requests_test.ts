@@ -367,7 +367,7 @@ const cases: readonly Case[] = [
       assert.ok(ids.every((id) => typeof id === "string"));
     },
   },
-  ...[[], ["--max-wait", "0"], ["--durable"]].map((args): Case => ({
+  ...[[], ["--max-wait", "0"], ["--no-durable"]].map((args): Case => ({
     name: ["broadcast", ...args].join(" "),
     workload: "broadcast",
     program: broadcast,

@@ -35,7 +35,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
   "unique_ids": SOLUTIONS.unique_ids,
   "broadcast": {
     ...SOLUTIONS.broadcast,
-    flags: ["--max-wait=0", "--max-wait=1300", "--fan-out=1", "--durable"],
+    flags: ["--max-wait=0", "--max-wait=1300", "--fan-out=1", "--no-durable"],
   },
   "counter": {
     ...SOLUTIONS.counter,
@@ -46,7 +46,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
   // Its gossip is the whole set by design, so the set must not grow.
   "beyond/g_set": {
     update: (step) => ({ type: "add", element: step % 10 }),
-    flags: ["--gossip-interval=100"],
+    flags: ["--gossip-interval=100", "--no-durable"],
   },
   "beyond/lin_kv": {
     update: (step) => ({ type: "write", key: step % 100, value: step }),

@@ -12,7 +12,7 @@ export const setBugs: readonly Bug[] = [
     file: "beyond/g_set.ts",
     from: "node.on(state, ({ elements }) => merge(elements));",
     to: "node.on(state, ({ elements }) => (set.clear(), merge(elements)));",
-    target: "g-set",
+    target: "g-set-in-memory",
   },
   {
     name: "g-set-unacknowledged-delta",
@@ -21,6 +21,6 @@ export const setBugs: readonly Bug[] = [
     file: "beyond/g_set.ts",
     from: "inBatches(elements())",
     to: "inBatches(elements().slice(-10))",
-    target: "g-set",
+    target: "g-set-in-memory",
   },
 ];

@@ -129,6 +129,7 @@ behind a message that is still in flight, as in Maelstrom.
 A figure is the median of the valid runs. A mark such as **✗ 2** gives the number
 of invalid runs, and **? 2** that of unknown ones. Solutions that keep their values only in
 memory get \`--allow-loss-on-kill\`, as their [guarantees](../solutions.md#guarantees) allow.
+The charts show \`broadcast.ts\` with \`--no-durable\`.
 
 ## What affects cost
 
@@ -136,7 +137,7 @@ memory get \`--allow-loss-on-kill\`, as their [guarantees](../solutions.md#guara
   solutions that reply without contacting other nodes, faults cause no other
   delay.
 - **Hops.** A hop is one message between two nodes, or between a node and a
-  service. \`counter.ts\` and \`broadcast.ts --durable\` reply after two hops, while
+  service. \`counter.ts\` and \`broadcast.ts\` reply after two hops, while
   \`kafka.ts\`, \`lin_kv.ts\` and \`list_append.ts\` need four. At a latency of 1
   second, four hops take most of the clients' 5-second timeout.
 - **Periodic messages.** Digests, gossip and heartbeats are sent on a timer, so

@@ -33,10 +33,10 @@ const CONVERGENCE = "--check-convergence";
 export const solutions: readonly Subject[] = [
   solution("echo", "echo.ts"),
   solution("unique-ids", "unique_ids.ts"),
-  broadcast,
-  withArguments(broadcast, "--max-wait", "0"),
-  withArguments(broadcast, "--max-wait", "1000"),
-  withArguments(solution("broadcast", "broadcast.ts"), "--durable"),
+  withArguments(broadcast, "--no-durable"),
+  withArguments(broadcast, "--no-durable", "--max-wait", "0"),
+  withArguments(broadcast, "--no-durable", "--max-wait", "1000"),
+  solution("broadcast", "broadcast.ts"),
   ...["g-counter", "pn-counter"].map((workload) => ({
     ...solution(workload, "counter.ts", CONVERGENCE),
     name: `counter.ts, ${workload}`,
@@ -48,7 +48,10 @@ export const solutions: readonly Subject[] = [
     `${CONVERGENCE} --consistency-models ` +
       "causal-cerone,strong-session-read-committed",
   ),
-  solution("g-set", "beyond/g_set.ts", IN_MEMORY),
+  withArguments(
+    solution("g-set", "beyond/g_set.ts", IN_MEMORY),
+    "--no-durable",
+  ),
   linKv,
   withArguments(linKv, "--election-timeout", "4000"),
   solution("txn-list-append", "beyond/list_append.ts", CONVERGENCE),

@@ -57,7 +57,7 @@ Deno.test(
     using run = await simulateAndStore(
       broadcast,
       "-w broadcast --nemesis kill,partition --nemesis-interval 1 --rate 50 " +
-        "--time-limit 10 --allow-loss-on-kill",
+        "--time-limit 10 --allow-loss-on-kill -- --no-durable",
     );
     assert.equal(run.result.valid, true);
     const history = `${run.folder}/history.jsonl`;

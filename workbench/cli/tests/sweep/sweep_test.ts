@@ -39,7 +39,7 @@ async function sweep(line: string): Promise<Sweep> {
 Deno.test("sweep: the table has verdicts, limits, spreads and ratios", async () => {
   const result = await sweep(
     `3d --program ${INSTALLATION}lessons/broadcast/1_tell_all.ts --program ${INSTALLATION}broadcast.ts ` +
-      "--seeds 3 --vary p-loss=0,0.3",
+      "--seeds 3 --vary p-loss=0,0.4",
   );
   assertSnapshot(
     import.meta.url,

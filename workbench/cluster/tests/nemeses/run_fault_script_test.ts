@@ -346,7 +346,7 @@ const scriptedEntries = ({ history }: Awaited<ReturnType<typeof perform>>) =>
     .map(({ f, value, time }) => `${time / 1e6} ${f} ${JSON.stringify(value)}`);
 
 Deno.test("fault script: steps appear in the history, and all faults end with the load", async (t) => {
-  const result = await perform(broadcast, [
+  const result = await perform(`${broadcast} -- --no-durable`, [
     { at: 3000, do: "kill", node: "n1" },
     { at: 1000, do: "pause", node: "n2" },
     { at: 2000, do: "resume", node: "n2" },
@@ -499,14 +499,14 @@ const subjects: readonly [name: string, flags: string][] = [
     `-w unique-ids --program ${root}unique_ids.ts --node-count 3 --rate 30`,
   ],
   [
-    "broadcast",
+    "broadcast --no-durable",
     `-w broadcast --program ${root}broadcast.ts --node-count 5 --rate 30 ` +
-    "--check-sessions --forgive-victims",
+    "--check-sessions --forgive-victims -- --no-durable",
   ],
   [
-    "broadcast --durable",
+    "broadcast",
     `-w broadcast --program ${root}broadcast.ts --node-count 5 --rate 30 ` +
-    "--check-sessions -- --durable",
+    "--check-sessions",
   ],
   [
     "counter",

@@ -28,6 +28,8 @@ Deno.test("fuzz regressions: a killed node does not learn the elements that are 
     "-",
     "--allow-loss-on-kill",
     ...flags.split(" "),
+    "--",
+    "--no-durable",
   ]);
   const result = await simulate(
     { ...run, faultScript: { file: "", steps } },
@@ -37,7 +39,11 @@ Deno.test("fuzz regressions: a killed node does not learn the elements that are 
 });
 
 Deno.test("fuzz regressions: a node that was killed before its next read is not accused of ignoring a value", async () => {
-  const { run, cause } = await diagnosed(gSet, flags, steps);
+  const { run, cause } = await diagnosed(
+    gSet,
+    `${flags} -- --no-durable`,
+    steps,
+  );
   assert.equal(run.findings[0].type, "lost");
   assert.notEqual(cause, "not-kept");
 });
