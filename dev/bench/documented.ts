@@ -54,8 +54,15 @@ type Setting = readonly [pattern: string, label: string];
 
 const DEFAULT: Setting = ["3d, default, \\d+ seeds", "3d"];
 const REAL_PROCESSES: Setting = ["3d, default, real", "3d, real processes"];
-const LOWEST_LATENCY: Setting = ["3d, --max-wait 0", "3d with `--max-wait 0`"];
-const FEWEST_MESSAGES: Setting = ["3e, ", "3e with `--max-wait 1300`"];
+const IN_MEMORY: Setting = ["3d, --no-durable, ", "3d with `--no-durable`"];
+const LOWEST_LATENCY: Setting = [
+  "3d, --no-durable --max-wait 0",
+  "3d with `--no-durable --max-wait 0`",
+];
+const FEWEST_MESSAGES: Setting = [
+  "3e, ",
+  "3e with `--no-durable --max-wait 1300`",
+];
 
 type BroadcastFigures = Required<
   Pick<Published, "author" | "msgsPerOp" | "median" | "max">
@@ -97,18 +104,11 @@ export const documented: readonly Section[] = [
   {
     title: "Broadcast and fly.io's limits",
     method: "The command of challenge 3d runs 25 nodes with a latency of " +
-      "100 ms. Simulated figures are medians of 11 seeds, and real " +
-      "processes run once. Only messages between servers count. A " +
+      "100 ms. These figures come from one run of real processes. " +
+      "Only messages between servers count. A " +
       "value's stable latency is the time until every read contains " +
       "it.",
-    selections: [
-      ...broadcastRows(REAL_PROCESSES, limitsOf("3d")),
-      [
-        "broadcast",
-        /^3d, --durable: messages/,
-        "3d with `--durable`: messages",
-      ],
-    ],
+    selections: broadcastRows(REAL_PROCESSES, limitsOf("3d")),
   },
   {
     title: "Solutions and those of other authors",
@@ -123,6 +123,7 @@ export const documented: readonly Section[] = [
       messagesRow("2"),
       messagesRow("3d", published.star),
       ...broadcastRows(DEFAULT, published.star).slice(1),
+      ...broadcastRows(IN_MEMORY, published.star),
       ...broadcastRows(LOWEST_LATENCY, published.direct),
       ...broadcastRows(FEWEST_MESSAGES, published.batches),
       messagesRow("4"),
