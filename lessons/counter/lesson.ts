@@ -112,7 +112,7 @@ export const counter: Lesson = {
           title: "An older total overwrites a newer one",
           flags: "-w g-counter --node-count 3 --concurrency 2n --rate 20 " +
             "--time-limit 3 --latency 50 --latency-dist exponential",
-          seed: "count/38",
+          seed: "count/136",
           fails: "wrong",
         },
       ],

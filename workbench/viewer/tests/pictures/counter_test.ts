@@ -69,11 +69,11 @@ Deno.test("counter picture: with one key per node, a late write loses an update"
   const { run } = await simulated(
     oneKeyEach,
     "-w g-counter --node-count 3 --concurrency 2n --rate 20 --time-limit 3 " +
-      "--latency 50 --latency-dist exponential --seed count/38",
+      "--latency 50 --latency-dist exponential --seed count/136",
   );
   const { losses, stores } = CounterRun.of(run);
   const loss = losses.findLast(({ victim }) => victim.key === "n1");
-  assert.deepEqual([loss?.victim.value, loss?.overwrite.value], [24, 22]);
+  assert.deepEqual([loss?.victim.value, loss?.overwrite.value], [19, 15]);
   const keysOf = (maxRows: number) =>
     stores.at("seq-kv", run.duration, maxRows, loss?.victim.location).rows
       .map(({ key }) => key);
