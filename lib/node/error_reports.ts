@@ -7,6 +7,7 @@ import { DiskError } from "./disk.ts";
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { stringify } from "../protocol/json.ts";
 import { type Body, type Message } from "../protocol/messages.ts";
+import { json, type Shape } from "../protocol/shapes.ts";
 import { type Owner, type Runtime } from "./runtime.ts";
 
 /**
@@ -121,4 +122,17 @@ function describe(body: Body): string {
   } catch {
     return body.type; // The body is nested too deeply.
   }
+}
+
+/** Returns the error for a request that does not have its declared shape. */
+export function malformed(body: Body, shape: Shape<unknown>): RpcError {
+  const problem = Object.values(body).every(json.test)
+    ? `expected ${shape.expected}`
+    : "it contains a value that cannot be preserved: a number that a " +
+      "double would change, half a surrogate pair, or more than 500 " +
+      "levels of nesting";
+  return new RpcError(
+    ErrorCode.malformedRequest,
+    `malformed ${body.type}: ${problem}`,
+  );
 }

@@ -5,7 +5,6 @@
  */
 import { stringify } from "../protocol/json.ts";
 import { type Body } from "../protocol/messages.ts";
-import { plainCopy } from "../protocol/plain_copy.ts";
 import { type Runtime } from "./runtime.ts";
 
 /** Sends bodies as JSON text, or as copies if the runtime is a simulator. */
@@ -31,12 +30,12 @@ export class Outbox {
   ): void {
     checkDestination(dest, body);
     const { runtime } = this;
-    const payload = (runtime.sendCopy && plainCopy(body)) ?? stringify(body);
+    const payload = runtime.direct?.copy(body) ?? stringify(body);
     if (typeof payload === "string" && payload.includes("{}")) {
       this.#reportCollection(src, body);
     }
     beforeSending?.();
-    if (typeof payload === "object") runtime.sendCopy!(src, dest, payload);
+    if (typeof payload === "object") runtime.direct!.send(src, dest, payload);
     else runtime.send(src, dest, payload);
   }
 

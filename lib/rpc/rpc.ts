@@ -4,7 +4,6 @@
  * @module
  */
 import { type Body, type OutgoingRequest } from "../protocol/messages.ts";
-import { type Timer } from "../node/runtime.ts";
 
 /** The options of a request. */
 export interface RpcOptions {
@@ -61,8 +60,8 @@ export interface RpcClient {
   now(): number;
   /** Returns a random number in [0, 1). */
   random(): number;
-  /** Resolves after about `ms` milliseconds. */
-  sleep(ms: number): Promise<void>;
+  /** Resolves after about `ms` milliseconds, or rejects if it is aborted. */
+  sleep(ms: number, signal?: AbortSignal): Promise<void>;
   /** Runs a task once, after about `ms` milliseconds. */
-  after(ms: number, task: () => void): Timer;
+  after(ms: number, task: () => void): { cancel(): void };
 }

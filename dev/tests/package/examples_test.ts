@@ -147,7 +147,7 @@ Deno.test(
             .map((member) => `${name}.${member.name}`)
         ),
       ])
-    ).map((name) => name.replace(/^NodeCore\./, "Node."));
+    );
     const page = ["docs/library.md", "docs/test_runners.md"]
       .map((name) => Deno.readTextFileSync(path(name))).join("\n");
     const named = [

@@ -67,7 +67,7 @@ export const counterBugs: readonly Bug[] = [
   {
     name: "lib-ids-restart",
     bug: "a reply to an earlier incarnation is matched to a new request",
-    file: "lib/rpc/calls.ts",
+    file: "lib/node/calls.ts",
     from: "this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);",
     to: "this.#lastMsgId = 0;",
     target: "g-counter",

@@ -89,7 +89,7 @@ testPage(
     await (await request.promise).continue();
     const info = page.locator(".cm-completionInfo");
     await info.getByRole("heading", { name: "Throws" }).waitFor();
-    assert.match(await info.innerText(), /^[^@]*NodeCore\.on\b[^@]*$/);
+    assert.match(await info.innerText(), /^[^@]*Node\.on\b[^@]*$/);
 
     await page.keyboard.type("on; int");
     await info.getByText("const integer").waitFor();

@@ -64,9 +64,7 @@ export class HandlerLocations {
           return result;
         },
       });
-    watch("on", (type: string | { type: string }) => [
-      typeof type === "string" ? type : type.type,
-    ]);
+    watch("on", ({ type }) => [type]);
     // A program's copy of the library may have further workloads.
     watch(
       "serve",

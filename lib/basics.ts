@@ -4,10 +4,10 @@
  *
  * @module
  */
-export { formatStartupError } from "../node/command_line.ts";
-export { printedMessages, redirectConsole } from "../process/console.ts";
-export { traceOf } from "../node/error_reports.ts";
-export { ErrorCode, errorName, messageOf } from "./errors.ts";
+export { formatStartupError } from "./node/command_line.ts";
+export { printedMessages, redirectConsole } from "./process/console.ts";
+export { traceOf } from "./node/error_reports.ts";
+export { ErrorCode, errorName, messageOf } from "./protocol/errors.ts";
 export {
   canonicalJson,
   isRawJSON,
@@ -16,8 +16,7 @@ export {
   parseExact,
   rawJSON,
   stringify,
-} from "./json.ts";
-export { plainCopy } from "./plain_copy.ts";
+} from "./protocol/json.ts";
 export {
   array,
   boolean,
@@ -33,4 +32,4 @@ export {
   type Shape,
   string,
   tuple,
-} from "./shapes.ts";
+} from "./protocol/shapes.ts";

@@ -4,22 +4,23 @@
  * @module
  */
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
-import { type BlockedQueue } from "../node/late_replies.ts";
+import { type BlockedQueue } from "./late_replies.ts";
 import {
   type Body,
   type Message,
   type OutgoingRequest,
 } from "../protocol/messages.ts";
-import { type Outbox } from "../node/outbox.ts";
-import { type Call, type RpcOptions } from "./rpc.ts";
-import { type Owner, type Runtime, type Timer } from "../node/runtime.ts";
-import { SilentServices } from "./silent_services.ts";
+import { type Outbox } from "./outbox.ts";
+import { type Call, type RpcOptions } from "../rpc/rpc.ts";
+import { type Owner, type Runtime, type Timer } from "./runtime.ts";
 
 /** The shortest and the longest default timeout of a request, in ms. */
 const MIN_TIMEOUT = 1000;
 const MAX_TIMEOUT = 4000;
 /** The number of timed-out requests whose late replies are recognized. */
 const MAX_TIMED_OUT = 1000;
+/** How long a service may take to send its first reply, in ms. */
+const FIRST_REPLY_TIME = 3000;
 
 interface PendingCall {
   readonly call: Call;
@@ -39,7 +40,6 @@ interface TimedOutCall {
 
 /** Matches replies to requests, and times out the requests without a reply. */
 export class Calls {
-  readonly #silentServices: SilentServices;
   readonly #pending = new Map<number, PendingCall>();
   /** The default timeout for each destination, in ms. */
   readonly #timeouts = new Map<string, number>();
@@ -48,6 +48,8 @@ export class Calls {
    * increases the timeout for subsequent requests to that destination.
    */
   readonly #timedOut = new Map<number, TimedOutCall>();
+  /** When to report each service as silent, or Infinity after a reply or a report. */
+  readonly #silentAt = new Map<string, number>();
   #lastMsgId: number;
 
   /** @param queue learns the speed of the network from the calls to services */
@@ -58,7 +60,6 @@ export class Calls {
     private readonly queue: BlockedQueue,
     private readonly isNode: (id: string) => boolean,
   ) {
-    this.#silentServices = new SilentServices(runtime);
     // Start at a random message ID, so that a late reply to a request from
     // before a restart is not mistaken for the reply to a new request.
     this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
@@ -83,7 +84,7 @@ export class Calls {
         this.#add(id, { dest, request, resolve, reject }, options);
         if (this.isNode(dest)) return;
         this.queue.calledService(id);
-        this.#silentServices.called(dest);
+        this.#warnIfSilent(dest);
       });
     });
   }
@@ -116,7 +117,7 @@ export class Calls {
   settle(id: number, { src, body: reply }: Message): void {
     const late = this.#timedOut.get(id);
     this.queue.fromServer(id, (this.#pending.get(id) ?? late)?.start);
-    this.#silentServices.replied(src);
+    if (this.#silentAt.has(src)) this.#silentAt.set(src, Infinity);
     const pending = this.#end(id);
     if (pending !== undefined) {
       this.#complete(pending.call, pending.start, reply);
@@ -125,9 +126,7 @@ export class Calls {
     const call = late.lateCalls?.get(id);
     this.#forget(id);
     this.#updateTimeout(late.dest, late.start);
-    if (call === undefined) return;
-    this.runtime.onAsync?.();
-    this.#complete(call, late.start, reply);
+    if (call !== undefined) this.#complete(call, late.start, reply);
   }
 
   /** Stops recognizing the reply to a request that has timed out. */
@@ -156,7 +155,6 @@ export class Calls {
     this.#pending.delete(id);
     pending.timer.cancel();
     pending.signal?.removeEventListener("abort", pending.abort);
-    this.runtime.onAsync?.();
     return pending;
   }
 
@@ -167,6 +165,22 @@ export class Calls {
   #updateTimeout(dest: string, start: number): void {
     const usual = Math.max(MIN_TIMEOUT, 3 * (this.runtime.now() - start));
     this.#timeouts.set(dest, Math.min(usual, MAX_TIMEOUT));
+  }
+
+  /** Warns once if a service never answers, as when a node is run by hand. */
+  #warnIfSilent(service: string): void {
+    const now = this.runtime.now();
+    const deadline = this.#silentAt.get(service);
+    if (deadline === undefined) {
+      this.#silentAt.set(service, now + FIRST_REPLY_TIME);
+    } else if (now >= deadline) {
+      this.#silentAt.set(service, Infinity);
+      this.runtime.warn?.(
+        `${service} has not answered any request in ` +
+          `${FIRST_REPLY_TIME / 1000} s. Services exist only when Maelstrom ` +
+          "or glomers runs the node.",
+      );
+    }
   }
 }
 
