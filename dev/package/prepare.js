@@ -17,5 +17,7 @@ const isIgnored = env.npm_command === "pack" &&
 const willRunAgain = "_PACOTE_NO_PREPARE_" in env && env.INIT_CWD === cwd();
 
 if (isClone && !isIgnored && !willRunAgain) {
-  execFileSync("./run.sh", ["deno", "task", "package"], { stdio: "inherit" });
+  execFileSync("./run.sh", ["deno", "task", "dev", "package"], {
+    stdio: "inherit",
+  });
 }

@@ -393,7 +393,7 @@ function commandsOn(page: string): string[][] {
   return lines.map((line) => line.replace(/(^|\s+)# .*/, "").trim())
     // dev/tests/package/glomers_test.ts runs the npm commands.
     .filter((line) => line !== "" && !/^np[mx] /.test(line))
-    .map((line) => line.replace(/^deno task/, "./run.sh").split(/\s+/));
+    .map((line) => line.replace(/^deno task( dev)?/, "./run.sh").split(/\s+/));
 }
 
 /** Returns the flags of each `test` command on a page. */
@@ -418,7 +418,10 @@ function checkCommand(page: string, line: readonly string[]): void {
   const setsVariable = /^[A-Z_]+=/.test(line[0]);
   if (setsVariable) return checkCommand(page, line.slice(1));
   const [program, command, ...args] = withScripts(page, line);
-  const { tasks } = JSON.parse(read("deno.json"));
+  const tasks = {
+    ...JSON.parse(read("deno.json")).tasks,
+    ...JSON.parse(read("dev/deno.json")).tasks,
+  };
   if (["chmod", "ln", "mkdir"].includes(program)) return;
   if (program === "cp" || program === "python3") {
     return void Deno.statSync(new URL(command, root));

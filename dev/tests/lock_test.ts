@@ -8,11 +8,12 @@ import { copyFileSync } from "node:fs";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { denoEnvironment } from "@glomers/test-support/system";
 import config from "../../deno.json" with { type: "json" };
+import devConfig from "../deno.json" with { type: "json" };
 import { ProjectCopy } from "../tools/mutants/planting.ts";
 import { needs } from "@glomers/test-support";
 
 Deno.test("lock file: every task that loads the tools uses it", () => {
-  const commands = Object.values(config.tasks)
+  const commands = Object.values({ ...config.tasks, ...devConfig.tasks })
     .flatMap((task) => "command" in task ? task.command.split(" && ") : [])
     .filter((command) => /deno (run|test|check) /.test(command));
   assert.ok(commands.length > 0);

@@ -1,5 +1,5 @@
 /**
- * `deno task fuzz:solutions` runs `glomers fuzz` on each solution in turn,
+ * `deno task dev fuzz:solutions` runs `glomers fuzz` on each solution in turn,
  * with the faults that the solution claims to tolerate.
  *
  * @module
@@ -21,7 +21,7 @@ const commandFlags = { duration, runs, seed, shard, jobs, capacity };
 
 /** The command line. */
 export const syntax: Command = {
-  name: "deno task fuzz:solutions",
+  name: "deno task dev fuzz:solutions",
   synopsis: "[--duration S] [--runs N] [--seed TEXT] [TARGET ...]",
   description: "Fuzzes the solutions. The limits apply to each target.",
   flags: commandFlags,
@@ -59,5 +59,5 @@ async function main(signal: AbortSignal): Promise<number> {
 }
 
 if (import.meta.main) {
-  await runCommand("deno task fuzz:solutions", () => usage(syntax), main);
+  await runCommand("deno task dev fuzz:solutions", () => usage(syntax), main);
 }

@@ -1,5 +1,5 @@
 /**
- * `deno task ladder` measures the cost of each consistency setting of
+ * `deno task dev ladder` measures the cost of each consistency setting of
  * beyond/list_append.ts. It also checks that each setting satisfies its model
  * and violates the next stronger model. The results go to docs/data/ladder.md.
  *

@@ -1,5 +1,5 @@
 /**
- * `deno task limits` raises message loss, latency, clock skew, load and cluster
+ * `deno task dev limits` raises message loss, latency, clock skew, load and cluster
  * size, one at a time, until a solution's guarantees fail. The limits of loss,
  * latency and clock skew under faults go to docs/data/limits.md. `--only` instead
  * prints all limits of some solutions.
@@ -120,8 +120,8 @@ const subjects: readonly Baseline[] = [
 ];
 
 /**
- * A parameter to raise. Its lowest values are in the range that `deno task
- * soak` covers, and its highest values are far beyond that range.
+ * A parameter to raise. Its lowest values are in the range that `soak` covers,
+ * and its highest values are far beyond that range.
  */
 interface Parameter {
   readonly name: string;

@@ -1,5 +1,5 @@
 /**
- * `deno task libraries` records the digests of the node libraries of all releases,
+ * `deno task dev libraries` records the digests of the node libraries of all releases,
  * by which `refresh` recognizes an untouched copy.
  *
  * @module
@@ -38,7 +38,7 @@ writeFileSync(
   new URL("../../workbench/bundles/released_libraries.ts", import.meta.url),
   `/**
  * The digests that each file of a node library has had in any release.
- * \`deno task libraries\` writes this file.
+ * \`deno task dev libraries\` writes this file.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * `deno task scenarios` runs the solutions under many latencies, cluster sizes
+ * `deno task dev scenarios` runs the solutions under many latencies, cluster sizes
  * and faults. It writes docs/data/scenarios.md and its charts.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * `deno task soak` runs thousands of seeds across all solutions and
+ * `deno task dev soak` runs thousands of seeds across all solutions and
  * combinations of faults.
  *
  * @module

@@ -2,7 +2,7 @@
  * Compares the messages that the solutions exchange with the traces in
  * `tests/golden/`, whose format is described in
  * `dev/test_support/scenarios/golden.ts`. After an intended change, run
- * `deno task golden` and review the diff.
+ * `deno task snapshots tests/system/golden_test.ts` and review the diff.
  */
 import { play } from "@glomers/test-support/scenarios";
 import { assertFileText, needs } from "@glomers/test-support";

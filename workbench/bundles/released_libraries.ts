@@ -1,6 +1,6 @@
 /**
  * The digests that each file of a node library has had in any release.
- * `deno task libraries` writes this file.
+ * `deno task dev libraries` writes this file.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
  * Compares the verdicts and data of the corpus with the files in `data/`. After
- * an intended change, run `deno task corpus` and review the diff. The same runs
+ * an intended change, run `deno task dev corpus` and review the diff. The same runs
  * serve to verify the findings and to compare their wording with snapshots.
  */
 import assert from "node:assert/strict";
@@ -77,7 +77,7 @@ for (const [group, members] of groups) {
       differences.length === 0,
       `${
         differences.join("\n")
-      }\nIf this is intended, run \`deno task corpus\`.`,
+      }\nIf this is intended, run \`deno task dev corpus\`.`,
     );
   });
 

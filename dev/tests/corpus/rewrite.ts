@@ -1,5 +1,5 @@
 /**
- * `deno task corpus` runs all cases and rewrites the files in `data/`.
+ * `deno task dev corpus` runs all cases and rewrites the files in `data/`.
  *
  * @module
  */

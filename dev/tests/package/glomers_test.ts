@@ -264,7 +264,7 @@ testPackage("npm pack builds a clone and packs the result", async () => {
   await clone.succeed("npm pack && tar -xzf glomers-*.tgz");
   assert.equal(
     Deno.readTextFileSync(`${clone.folder}/package/${glomers}`),
-    "deno task package\n",
+    "deno task dev package\n",
   );
 });
 

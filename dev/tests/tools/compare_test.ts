@@ -1,4 +1,4 @@
-/** Tests how `deno task compare` judges the answers of several versions. */
+/** Tests how `deno task dev compare` judges the answers of several versions. */
 import assert from "node:assert/strict";
 import {
   type AcceptedLoss,
@@ -69,6 +69,7 @@ Deno.test(
       args: [
         "task",
         "--quiet",
+        "dev",
         "compare",
         "--candidate=abb4aac6",
         "--against=f77e98e1",

@@ -1,5 +1,5 @@
 /**
- * Checks the claims of docs/data/ladder.md with a few seeds. `deno task ladder`
+ * Checks the claims of docs/data/ladder.md with a few seeds. `deno task dev ladder`
  * generates that page from a thousand seeds per claim.
  */
 import assert from "node:assert/strict";
@@ -38,7 +38,7 @@ for (const claim of triedOf(claims)) {
       assert.deepEqual(
         run,
         runOf(claim, violatedModel, run.seed),
-        "the page is out of date; run `deno task ladder`",
+        "the page is out of date; run `deno task dev ladder`",
       );
       const result = await simulate(run, listAppend);
       assert.equal(result.valid, false);

@@ -1,5 +1,5 @@
 /**
- * `deno task compare` checks generated logs with the working tree and with
+ * `deno task dev compare` checks generated logs with the working tree and with
  * earlier releases. It lists wrong verdicts, lost verdicts and longer times.
  *
  * @module

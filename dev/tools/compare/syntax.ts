@@ -1,5 +1,5 @@
 /**
- * The command line of `deno task compare`.
+ * The command line of `deno task dev compare`.
  *
  * @module
  */
@@ -27,7 +27,7 @@ export const commandFlags = {
 };
 
 export const syntax: Command = {
-  name: "deno task compare",
+  name: "deno task dev compare",
   synopsis: "[--logs N] [--seed TEXT] [--against COMMIT,...] [LOG ...]",
   description:
     "Lists the generated logs on which `check` is wrong, or worse than in a release. " +

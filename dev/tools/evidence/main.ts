@@ -1,5 +1,5 @@
 /**
- * `deno task evidence [--seeds N] [PATTERN]` verifies the findings of all
+ * `deno task dev evidence [--seeds N] [PATTERN]` verifies the findings of all
  * mutants, broken nodes, lesson programs and generated histories whose names
  * match a regular expression. It also verifies the explanations of failures.
  *

@@ -1,5 +1,5 @@
 /**
- * `deno task mutation` measures how well a bare `deno test` checks the six
+ * `deno task dev mutation` measures how well a bare `deno test` checks the six
  * solutions and `lib/`. StrykerJS generates the mutants, and each runs in a new
  * process against only the tests that reach it.
  *

@@ -1,5 +1,5 @@
 /**
- * The command line of `deno task mutation`.
+ * The command line of `deno task dev mutation`.
  *
  * @module
  */
@@ -25,7 +25,7 @@ export const commandFlags = {
 };
 
 export const syntax: Command = {
-  name: "deno task mutation",
+  name: "deno task dev mutation",
   synopsis: "[--sample N] [--seed TEXT] [--tests GLOB] [FILE[:LINE,...] ...]",
   description: "Lists the mutants that a bare `deno test` does not detect.",
   flags: commandFlags,

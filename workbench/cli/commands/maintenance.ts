@@ -1,5 +1,5 @@
 /**
- * The commands for maintainers, which run the tasks in a clone's `deno.json`.
+ * The commands for maintainers, which run the tasks of a clone.
  *
  * @module
  */
@@ -22,7 +22,9 @@ export function maintain(
   }
   if (name === "deno") return handOver(process.execPath, args, signal);
   const task = name === "test" ? testTask(args) : [name, ...args];
-  return handOver(process.execPath, ["task", "--quiet", ...task], signal, {
+  // A member of a workspace also has the tasks of the root.
+  const command = ["task", "--quiet", "--config=dev/deno.json", ...task];
+  return handOver(process.execPath, command, signal, {
     cwd: INSTALLATION,
     // The caller's path to run.sh may not work in the clone's folder.
     env: { ...process.env, RUN_SH: "" },
