@@ -95,10 +95,9 @@ export const helpFlag: Flags = {
  */
 export function acceptedNames(flags: Flags): Map<string, string> {
   const names = new Map<string, string>();
-  for (const [name, { alias, formerName }] of Object.entries(flags)) {
+  for (const [name, { alias }] of Object.entries(flags)) {
     if (alias !== undefined) names.set(alias, name);
     names.set(name, name);
-    if (formerName !== undefined) names.set(formerName, name);
   }
   return names;
 }

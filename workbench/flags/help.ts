@@ -9,9 +9,8 @@ import { calledAs } from "./called_as.ts";
 import { type Flag, type Flags, type UsageError } from "./flags.ts";
 
 /** Returns a flag's description, with its original name if it was renamed. */
-function helpOf(name: string, { alias, formerName, help }: Flag<unknown>) {
-  const original = alias === undefined ? formerName : name;
-  return original ? `${help}; also accepted as \`--${original}\`` : help;
+function helpOf(name: string, { alias, help }: Flag<unknown>) {
+  return alias ? `${help}; also accepted as \`--${name}\`` : help;
 }
 
 /** Returns the default of a flag as its help shows it, or an empty string. */

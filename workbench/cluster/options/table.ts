@@ -711,12 +711,11 @@ export const OPTION_TABLE = {
     }),
   }),
   faultScript: option({
-    name: "fault-script",
-    storedName: "scriptOfFaults",
+    name: "script-of-faults",
     role: "script",
     group: "Faults",
     flag: optional<FaultScript>({
-      formerName: "script-of-faults",
+      alias: "fault-script",
       value: "FILE",
       help: "inject the faults in this file, one per line, such as " +
         '`{"at":1500,"do":"kill","node":"n1"}`',

@@ -70,7 +70,7 @@ type FuzzFlags<W> =
 /** @ignore */
 type SimulateFlags<W> =
   & CommonOptions<W>
-  & OptionsOf<Omit<FlagsOfRows<Row>, "fault-script">>
+  & OptionsOf<Omit<FlagsOfRows<Row>, "script-of-faults">>
   & {
     /** The faults to inject, or their file. */
     readonly faultScript?: readonly FaultStep[] | URL;

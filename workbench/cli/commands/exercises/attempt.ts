@@ -4,9 +4,15 @@
  *
  * @module
  */
-import { number, optional, toggle, UsageError } from "@glomers/flags";
+import {
+  number,
+  optional,
+  toggle,
+  UsageError,
+  type Values,
+} from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
-import { calledAs } from "@glomers/flags/command";
+import { type Arguments, calledAs } from "@glomers/flags/command";
 import { type Stage } from "@glomers/exercises";
 import {
   describeGap,
@@ -44,9 +50,9 @@ import {
 
 /** The flags of every command that checks a stage. */
 export const attemptFlags = {
-  "fly-io-only": {
+  "as-maelstrom": {
     ...toggle("run only fly.io's test, not the stricter check"),
-    formerName: "as-maelstrom",
+    alias: "fly-io-only",
   },
   "real-time": toggle("run real processes instead of simulating seeds"),
   "all-seeds": toggle(
@@ -72,7 +78,7 @@ export const attemptFlags = {
 export const commonAttemptFlags: Readonly<Record<string, string>> = Object
   .fromEntries(
     ([
-      "fly-io-only",
+      "as-maelstrom",
       "all-seeds",
       "seed-timeout",
       "real-time",
@@ -88,6 +94,14 @@ export interface AttemptOptions extends CheckSettings {
   readonly allSeeds: boolean;
   /** The watcher that must not mistake the output of a build for a save. */
   readonly watcher?: SourceWatcher;
+}
+
+/** Reads the options of a command that has {@linkcode attemptFlags}. */
+export function readAttemptOptions(
+  given: Arguments,
+): Omit<Values<typeof attemptFlags>, "asMaelstrom"> & { flyIoOnly: boolean } {
+  const { asMaelstrom: flyIoOnly, ...options } = given.values(attemptFlags);
+  return { ...options, flyIoOnly };
 }
 
 /** Returns whether a check reached the level that the learner asked for. */

@@ -11,7 +11,12 @@ import {
 } from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import { challengeSyntax } from "../challenges/options.ts";
-import { attemptFlags, attemptStage, commonAttemptFlags } from "./attempt.ts";
+import {
+  attemptFlags,
+  attemptStage,
+  commonAttemptFlags,
+  readAttemptOptions,
+} from "./attempt.ts";
 import { selectStage } from "./select_stage.ts";
 
 const syntax: Command = {
@@ -34,7 +39,7 @@ export const command: CommandModule = {
     const given = new Arguments(args, syntax);
     const project = Project.open();
     const selection = selectStage(given.words, () => project);
-    const options = given.values(attemptFlags);
+    const options = readAttemptOptions(given);
     return await attemptStage(project, selection, {
       ...options,
       signal,

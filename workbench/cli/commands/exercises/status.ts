@@ -25,6 +25,7 @@ import {
   commonAttemptFlags,
   hasPassed,
   isUndecided,
+  readAttemptOptions,
 } from "./attempt.ts";
 import {
   allStages,
@@ -53,7 +54,9 @@ const syntax: Command = {
 export const command: CommandModule = {
   syntax,
   async run(args, signal) {
-    const { check, ...options } = new Arguments(args, syntax).values(flags);
+    const given = new Arguments(args, syntax);
+    const { check } = given.values(flags);
+    const options = readAttemptOptions(given);
     if (!check && (options.realTime || options.verbose || options.jobs)) {
       throw new UsageError("--real-time, --verbose and --jobs require --check");
     }

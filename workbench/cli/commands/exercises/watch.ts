@@ -19,6 +19,7 @@ import {
   type AttemptOptions,
   attemptStage,
   commonAttemptFlags,
+  readAttemptOptions,
 } from "./attempt.ts";
 import { SOURCE_CHANGED } from "./failed_run.ts";
 import { currentStage, selectStage, stageIds } from "./select_stage.ts";
@@ -46,7 +47,7 @@ export const command: CommandModule = {
   syntax,
   async run(args, signal) {
     const given = new Arguments(args, syntax);
-    const options = given.values(attemptFlags);
+    const options = readAttemptOptions(given);
     const project = Project.open();
     project.current = selectStage(given.words, () => project).stage.id;
     const watcher = new SourceWatcher(project);
