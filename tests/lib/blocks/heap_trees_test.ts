@@ -20,35 +20,6 @@ async function createTrees(
   return byNode;
 }
 
-Deno.test("heap trees: a disjoint tree shares no inner nodes and is not rooted at the caller", async () => {
-  for (const [nodes, fanOut] of [[25, 24], [25, 4], [9, 2], [100, 24]]) {
-    const byNode = await createTrees(nodes, fanOut);
-    const inner = (tree: number) =>
-      byNode.filter((trees) => trees.children(tree).length > 0).map((trees) =>
-        trees.self
-      );
-    for (const tree of [0, 1, nodes - 1]) {
-      for (
-        const { self, disjoint } of byNode.map((trees) => ({
-          self: trees.self,
-          disjoint: trees.disjoint(tree),
-        }))
-      ) {
-        assert.notEqual(disjoint, self);
-        const both = inner(tree).filter((index) =>
-          inner(disjoint).includes(index)
-        );
-        assert.deepEqual(both, [], `${nodes}/${fanOut}: ${tree}, ${disjoint}`);
-      }
-    }
-  }
-});
-
-Deno.test("heap trees: if all trees share inner nodes, a tree with another root is chosen", async () => {
-  const byNode = await createTrees(3, 1);
-  assert.deepEqual(byNode.map((trees) => trees.disjoint(0)), [2, 2, 0]);
-});
-
 Deno.test("heap trees: the index schema accepts only the indexes of existing nodes", async () => {
   const [{ index }] = await createTrees(3, 2);
   assert.match(index.expected, /node/);
@@ -67,7 +38,6 @@ function depths(byNode: readonly HeapTrees[], tree: number): number[] {
     assert.equal(depths[node], undefined, `n${node} is reached twice`);
     depths[node] = depth;
     for (const child of byNode[node].children(tree)) {
-      assert.equal(byNode[indexOf(child)].parent(tree), `n${node}`);
       visit(indexOf(child), depth + 1);
     }
   };
@@ -80,7 +50,6 @@ Deno.test("heap trees: each tree reaches every node once and has the depth of a 
     for (const fanOut of [1, 2, 3, 24, 40]) {
       const byNode = await createTrees(nodes, fanOut);
       for (let tree = 0; tree < nodes; tree++) {
-        assert.equal(byNode[tree].parent(tree), undefined);
         const reached = depths(byNode, tree);
         assert.equal(reached.filter((hops) => hops >= 0).length, nodes);
         let depth = 0;

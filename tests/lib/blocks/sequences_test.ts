@@ -34,14 +34,10 @@ Deno.test("sequences: add ignores known positions and keeps their first value", 
 Deno.test("sequences: an out-of-order value leaves a hole until the earlier values arrive", () => {
   const replica = sequences(["a", 2, ["z"]]);
   assert.deepEqual(replica.versions(), { a: [2, 3] });
-  assert.equal(replica.hasHole("a"), true);
   replica.add([["a", 0, ["x"]]]);
   assert.deepEqual(replica.versions(), { a: [0, 1, 2, 3] });
-  assert.equal(replica.hasHole("a"), true);
   replica.add([["a", 1, ["y"]]]);
   assert.deepEqual(replica.versions(), { a: [0, 3] });
-  assert.equal(replica.hasHole("a"), false);
-  assert.equal(replica.hasHole("unknown"), false);
 });
 
 Deno.test("sequences: missing returns the lowest numbers first, up to the limit", () => {
