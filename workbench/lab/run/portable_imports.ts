@@ -12,6 +12,6 @@
  */
 export const withPortableImports = (text: string): string =>
   text.replace(/^(#!.*) --no-config\b/, "$1").replaceAll(
-    /^(\s*(?:import|export)\b[^"';]*?\bfrom\s*)(["'])(?:(?:\.{1,2}\/)+lib\/maelstrom\.ts|@gossip-glomers\/maelstrom)\2/gm,
+    /^(\s*(?:import|export)\b[^"';]*?\bfrom\s*)(["'])(?:\.{1,2}\/)+lib\/maelstrom\.ts\2/gm,
     "$1$2glomers$2",
   );

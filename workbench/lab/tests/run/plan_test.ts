@@ -1,6 +1,7 @@
 /** Tests of plans and their encoding in URLs. */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import fc, { unicodeText } from "@glomers/test-support/fast-check";
 import {
   addressOf,
@@ -125,4 +126,42 @@ Deno.test("plan: a URL keeps its nemesis schedule, also if an earlier release wr
   for (const plan of [earlier, planOf(words.split("+"))]) {
     assert.deepEqual((await planIn(await addressOf(plan)))?.run, plan.run);
   }
+});
+
+Deno.test("plan: a saved link opens the same screen, faults and code", async () => {
+  const withCode = await planIn(
+    "#simulate/-w+broadcast+--program+broadcast.ts+--node-count+5+--latency+100+" +
+      "--nemesis+partition+--seed+a%26b+--topology+line+--+--max-wait+300&" +
+      "steps=eJyqVkosUbIyNDUw0FFKyVeyUsrOzMlR0lHKy09JVbJSyjNUquWqBqsxMjUw0DOF" +
+      "qiouSSwqQVMGAAAA__8DAASqFF0&code=eJyqVkoqyk9MSU4sLtErKVayUkqtKMgvKlFIS" +
+      "U1LLM0pUdDQVLC1U6iutY7JU6oFAAAA__8DAG8gD1M",
+  );
+  assert.ok(withCode);
+  const { run, steps, edits, view } = withCode;
+  assert.equal(view, "simulate");
+  assert.equal(runOf(withCode).seed, "a&b");
+  assert.deepEqual(
+    [
+      run.workload,
+      run.nodeIds.length,
+      run.latencyMs,
+      run.own.topology,
+      run.args,
+    ],
+    ["broadcast", 5, 100, "line", ["--max-wait", "300"]],
+  );
+  assert.deepEqual(steps, [
+    { at: 1500, do: "kill", node: "n1" },
+    { at: 2500.5, do: "start", node: "n1" },
+  ]);
+  assert.deepEqual(edits, { "broadcast.ts": "export default () => {};\n" });
+
+  const ofLesson = await planIn(
+    "#play/-w+g-counter+--program+lessons%2Fcounter%2F2_compare_and_set.ts+" +
+      "--node-count+3+--seed+count%2F1&lesson=counter/2_compare_and_set",
+  );
+  assert.equal(ofLesson?.lesson, "counter/2_compare_and_set");
+  assert.ok(
+    Deno.statSync(`${INSTALLATION}lessons/${ofLesson.lesson}.ts`).isFile,
+  );
 });
