@@ -33,4 +33,3 @@ export { summarizeRun } from "../run_summary.ts";
 export { checkShardFlags, shardFlags } from "../shard_flags.ts";
 export { measure as measureSweep } from "../commands/sweep/measure.ts";
 export { parseSweepOptions } from "../commands/sweep/options.ts";
-export { command as sweepCommand } from "../commands/sweep/sweep.ts";

@@ -128,6 +128,7 @@ Deno.test("plan: a URL keeps its nemesis schedule, also if an earlier release wr
   }
 });
 
+// cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 Deno.test("plan: a saved link opens the same screen, faults and code", async () => {
   const withCode = await planIn(
     "#simulate/-w+broadcast+--program+broadcast.ts+--node-count+5+--latency+100+" +
