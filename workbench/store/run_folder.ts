@@ -139,6 +139,7 @@ export function filesOf(folder: string): string[] {
 
 /** Lists the files at any depth of a folder, without links, by relative path. */
 export function filesBelow(folder: string): string[] {
+  // The recursive `readdirSync` of Node.js 24 would follow links to folders.
   return [...Deno.readDirSync(folder)].flatMap(
     ({ name, isFile, isDirectory }) => {
       if (!isDirectory) return isFile ? [name] : [];

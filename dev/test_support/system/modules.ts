@@ -3,6 +3,10 @@
  *
  * @module
  */
+import { readdirSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { join, relative } from "pathe";
+
 const root = new URL("../../../", import.meta.url);
 
 /**
@@ -12,12 +16,11 @@ const root = new URL("../../../", import.meta.url);
  * only
  */
 export function filesBelow(folder: string): string[] {
-  return [...Deno.readDirSync(new URL(folder || ".", root))].flatMap(
-    ({ name, isDirectory }) => {
-      if (!isDirectory) return [folder + name];
-      return folder === "" ? [] : filesBelow(`${folder}${name}/`);
-    },
-  );
+  const top = fileURLToPath(root);
+  const options = { recursive: folder !== "", withFileTypes: true } as const;
+  return readdirSync(join(top, folder), options)
+    .filter((entry) => !entry.isDirectory())
+    .map(({ parentPath, name }) => relative(top, join(parentPath, name)));
 }
 
 /** Lists the TypeScript files among {@linkcode filesBelow}. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { cp } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { type Replacement } from "./bug.ts";
 
@@ -81,13 +82,8 @@ export class ProjectCopy {
   }
 }
 
-async function copy(path: string, folder: string): Promise<void> {
-  const info = await Deno.stat(`${root}/${path}`);
-  if (!info.isDirectory) {
-    return Deno.copyFile(`${root}/${path}`, `${folder}/${path}`);
-  }
-  await Deno.mkdir(`${folder}/${path}`, { recursive: true });
-  for await (const { name } of Deno.readDir(`${root}/${path}`)) {
-    await copy(`${path}/${name}`, folder);
-  }
-}
+const copy = (path: string, folder: string): Promise<void> =>
+  cp(`${root}/${path}`, `${folder}/${path}`, {
+    recursive: true,
+    dereference: true,
+  });
