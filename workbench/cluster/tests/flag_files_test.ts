@@ -15,6 +15,7 @@ Deno.test("a fault script in UTF-16 is read if it has a byte order mark", () => 
   const marked = Buffer.from(`\uFEFF${text}`, "utf16le");
   const expected = read(Buffer.from(text));
   assert.equal(expected.length, 1);
+  assert.deepEqual(read(Buffer.from(`\uFEFF${text}`)), expected);
   assert.deepEqual(read(marked), expected);
   assert.deepEqual(read(marked.swap16()), expected);
   assert.throws(() => read(Buffer.from(text, "utf16le")), /Save it as UTF-8/);

@@ -5,6 +5,7 @@
  * @module
  */
 import { readFileSync } from "node:fs";
+import { decodeFile } from "@glomers/checkers/util";
 import { formatFaultScript, parseFaultScript } from "@glomers/cluster/faults";
 import {
   isModulePath,
@@ -140,7 +141,7 @@ export function withFaultScript(
   if (script === undefined) return run;
   const text = Array.isArray(script)
     ? script.map((step) => JSON.stringify(step)).join("\n")
-    : readFileSync(textOf(script), "utf8");
+    : decodeFile(readFileSync(textOf(script)));
   const steps = parseFaultScript(text, run.nodeIds);
   return { ...run, faultScript: { file: "faultScript", steps } };
 }

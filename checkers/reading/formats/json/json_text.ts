@@ -5,7 +5,6 @@
  */
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { NestingError, parseShallow } from "@glomers/common";
-import { newlines } from "../text.ts";
 import { unclosedBracketIn } from "./brackets.ts";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
 import { type EventFields, HistoryError, quoted } from "../format.ts";
@@ -87,4 +86,13 @@ function withoutTrailingCommas(text: string): string {
     last = i;
   }
   return [...pieces, text.slice(start)].join(" ");
+}
+
+/** Counts the line breaks in a text. */
+function newlines(text: string): number {
+  let count = 0;
+  for (let i = text.indexOf("\n"); i >= 0; i = text.indexOf("\n", i + 1)) {
+    count++;
+  }
+  return count;
 }

@@ -6,6 +6,7 @@
 import { quoted, UsageError } from "@glomers/flags";
 import {
   hasExecutePermission,
+  hasShebang,
   JAVASCRIPT_FILE,
   READS_SHEBANGS,
 } from "@glomers/cluster/system";
@@ -65,9 +66,8 @@ export function checkExecutable(program: string): void {
 /** Returns the interpreter for a script that lacks a shebang line. */
 function interpreterToAdd(program: string): string | undefined {
   const [, command] = interpreters.find(([file]) => file.test(program)) ?? [];
-  if (command === undefined) return undefined;
+  if (command === undefined || hasShebang(program)) return undefined;
   const text = Deno.readTextFileSync(program);
-  if (/^\uFEFF?#!/.test(text)) return undefined;
   const isForDeno = JAVASCRIPT_FILE.test(program) && /\bDeno\./.test(text);
   return isForDeno ? "-S deno run" : command;
 }

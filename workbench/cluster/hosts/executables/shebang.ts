@@ -10,7 +10,7 @@ import { requirePython } from "./find_python.ts";
 /** Whether the system reads shebang lines, and so is strict about their bytes. */
 export const READS_SHEBANGS: boolean = !IS_WINDOWS;
 
-const SHEBANG = /^\uFEFF?#! *(?:\S*\/env +(?:-S +)?)?(.+)/;
+const SHEBANG = /^#! *(?:\S*\/env +(?:-S +)?)?(.+)/;
 
 /**
  * Returns the command that starts a script or an executable.

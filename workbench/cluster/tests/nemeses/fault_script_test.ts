@@ -37,7 +37,7 @@ Deno.test("fault script: formatting normalizes the order of a step's fields", ()
 
 Deno.test("fault script: an empty file has no steps", () => {
   assert.deepEqual(parseFaultScript(""), []);
-  assert.deepEqual(parseFaultScript("\uFEFF\n \n"), []);
+  assert.deepEqual(parseFaultScript("\n \n"), []);
 });
 
 Deno.test("fault script: each invalid step is rejected with its line number", async (t) => {

@@ -37,7 +37,7 @@ import { ProgramError } from "./program_error.ts";
 import { findRegistrations } from "./registrations.ts";
 import { SourceEdits } from "./source_edits.ts";
 import { sourceMapComment } from "./source_map.ts";
-import { transpileQuickly } from "./strip_types.ts";
+import { transpileQuickly, withoutShebang } from "./strip_types.ts";
 
 export interface CompiledModule
   extends
@@ -84,8 +84,7 @@ export function compileModule(
   instrumentation?: Instrumentation,
   transpiled?: string,
 ): CompiledModule {
-  const code = transpiled ??
-    transpileQuickly(text.replace(/^\uFEFF?#!/, "//"), file);
+  const code = transpiled ?? transpileQuickly(withoutShebang(text), file);
   const tree = parseModule(code, file);
   const scopes = analyze(tree as never, {
     ecmaVersion: 2022,

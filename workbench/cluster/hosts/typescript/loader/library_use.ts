@@ -9,7 +9,7 @@ import { fullAncestor } from "acorn-walk";
 import { analyze, type ScopeManager } from "eslint-scope";
 import { parseModule } from "./parse_module.ts";
 import { ProgramError } from "./program_error.ts";
-import { transpileQuickly } from "./strip_types.ts";
+import { transpileQuickly, withoutShebang } from "./strip_types.ts";
 
 /** The library's `maelstrom.ts`, or another of its files. */
 type LibraryFile = "entry" | "part";
@@ -30,7 +30,7 @@ export function canShareLibrary(
   const tokens: Token[] = [];
   let tree: Program;
   try {
-    const code = transpileQuickly(text.replace(/^\uFEFF?#!/, "//"), file);
+    const code = transpileQuickly(withoutShebang(text), file);
     tree = parseModule(code, file, tokens);
   } catch (error) {
     if (error instanceof ProgramError) return false;

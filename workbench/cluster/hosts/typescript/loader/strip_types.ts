@@ -17,6 +17,10 @@ const SYNTAX_ERROR = /^(?:Error transforming .*?: )?(.*) \((\d+):(\d+)\)$/s;
 
 const JAVASCRIPT = /\.m?js$|^data:\w+\/(?:x-)?(?:java|ecma)script/;
 
+/** Turns a shebang line into a comment, even after a byte order mark. */
+export const withoutShebang = (text: string): string =>
+  text.replace(/^\uFEFF?#!/, "//");
+
 /**
  * Translates a module with the meaning that it has in Deno.
  *
