@@ -17,7 +17,7 @@ export interface RevealedLog {
     readonly isReady: boolean;
   };
   /**
-   * The applied entries of the most recent segments (ranges of consecutive
+   * The applied entries of the unfinished segment (a range of consecutive
    * slots), keyed by segment index.
    */
   readonly unsaved: ReadonlyMap<number, readonly unknown[]>;

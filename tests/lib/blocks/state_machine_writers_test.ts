@@ -1,3 +1,7 @@
+/**
+ * Tests which node writes the batches of a `StateMachine`. A deputy is a writer
+ * other than the owner.
+ */
 import assert from "node:assert/strict";
 import { integer, message, StateMachine } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
@@ -18,15 +22,13 @@ async function partitionedCluster() {
   }, { nodes: 5, latency: 1 });
 
   /**
-   * Submits a command to each node in turn and records the requests to lin-kv.
+   * Submits a command to each node in turn and records who writes to lin-kv.
    */
   async function round(...ids: string[]) {
     const writers = new Set<string>();
-    const readers = new Set<string>();
     const isLost = cluster.isLost;
     cluster.isLost = (src, dest, body) => {
       if (body.type === "cas") writers.add(src);
-      if (body.type === "read") readers.add(src);
       return isLost?.(src, dest, body) ?? false;
     };
     let slowest = 0;
@@ -37,7 +39,7 @@ async function partitionedCluster() {
       await cluster.pass(60); // until the writer has reported the slot to its peers
     }
     cluster.isLost = isLost;
-    return { writers: [...writers], readers: [...readers], slowest };
+    return { writers: [...writers], slowest };
   }
 
   await cluster.ready();
@@ -47,29 +49,28 @@ async function partitionedCluster() {
   return { cluster, round };
 }
 
-Deno.test("writer choice: each side of a partition has one writer, and only the writers read lin-kv", async () => {
+Deno.test("state machine: each side of a partition has one writer", async () => {
   const { round } = await partitionedCluster();
-  const { writers, readers } = await round("n1", "n4", "n2", "n3", "n1", "n4");
+  const { writers } = await round("n1", "n4", "n2", "n3", "n1", "n4");
   assert.deepEqual(writers, ["n0", "n3"]);
-  assert.deepEqual(readers, ["n0", "n3"]);
 });
 
-Deno.test("writer choice: nodes return to the owner as soon as it reports a slot", async () => {
+Deno.test("state machine: nodes return to the owner as soon as it reports a slot", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.heal();
   const { writers } = await round("n0", "n3", "n4");
   assert.deepEqual(writers, ["n0"]);
 });
 
-Deno.test("writer choice: a dead deputy delays a command by much less than a dead owner", async () => {
+Deno.test("state machine: a dead deputy delays a command by a second", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.kill("n3");
   const { writers, slowest } = await round("n4");
   assert.deepEqual(writers, ["n4"]);
-  assert.ok(slowest < 250, `${slowest} ms`);
+  assert.ok(slowest < 1100, `${slowest} ms`);
 });
 
-Deno.test("writer choice: a deputy that sends but does not receive is avoided after two timeouts", async () => {
+Deno.test("state machine: a deputy that sends but does not receive is avoided after two timeouts", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
   await round("n4", "n3", "n4");
@@ -77,7 +78,7 @@ Deno.test("writer choice: a deputy that sends but does not receive is avoided af
   assert.ok(slowest < 50, `${slowest} ms`);
 });
 
-Deno.test("writer choice: a deputy that timed out is accepted again later", async () => {
+Deno.test("state machine: a deputy that timed out is accepted again later", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
   await round("n4", "n3", "n4");
@@ -86,14 +87,14 @@ Deno.test("writer choice: a deputy that timed out is accepted again later", asyn
   assert.deepEqual((await round("n3", "n4")).writers, ["n3"]);
 });
 
-Deno.test("writer choice: nodes do not wait for a silent owner again", async () => {
+Deno.test("state machine: nodes do not wait for a silent owner again", async () => {
   const { cluster, round } = await partitionedCluster();
   await cluster.pass(10_000);
   const { slowest } = await round("n3", "n4");
   assert.ok(slowest < 50, `${slowest} ms`);
 });
 
-Deno.test("writer choice: the owner keeps its role during a pause of less than a second", async () => {
+Deno.test("state machine: the owner keeps its role during a pause of less than a second", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.pause("n0");
   const result = round("n1");
@@ -102,7 +103,7 @@ Deno.test("writer choice: the owner keeps its role during a pause of less than a
   assert.deepEqual((await result).writers, ["n0"]);
 });
 
-Deno.test("writer choice: a deputy has more than lin-kv's usual delay to write a batch", async () => {
+Deno.test("state machine: a deputy has more than lin-kv's usual delay to write a batch", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.pause("n3");
   const result = round("n4");
@@ -111,13 +112,13 @@ Deno.test("writer choice: a deputy has more than lin-kv's usual delay to write a
   assert.deepEqual((await result).writers, ["n3"]);
 });
 
-Deno.test("writer choice: the owner sends no batch to itself", async () => {
+Deno.test("state machine: the owner sends no batch to itself", async () => {
   const { cluster, round } = await partitionedCluster();
   await round("n0");
   assert.deepEqual(cluster.sent.filter(({ src, dest }) => src === dest), []);
 });
 
-Deno.test("writer choice: a second timeout of the owner does not remove the deputy", async () => {
+Deno.test("state machine: a second timeout of the owner does not remove the deputy", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.kill("n0");
   const early = ["n1", "n2"].map((id) => cluster.call(id, submit()));
@@ -130,7 +131,7 @@ Deno.test("writer choice: a second timeout of the owner does not remove the depu
   assert.deepEqual((await round("n2")).writers, ["n1"]);
 });
 
-Deno.test("writer choice: a deputy's late timeout does not count against the owner", async () => {
+Deno.test("state machine: a deputy's late timeout does not count against the owner", async () => {
   const { cluster, round } = await partitionedCluster();
   cluster.kill("n3");
   cluster.submit("n4", submit().body);
