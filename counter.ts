@@ -11,6 +11,9 @@
  * node writes. The counter is the total of all these sums. Nodes gossip their
  * sums to each other, so they can serve reads from memory.
  *
+ * lib/blocks/groups.ts combines concurrent adds into one write, and
+ * lib/rpc/kv.ts sends it to seq-kv.
+ *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills:
  *

@@ -11,7 +11,8 @@
  * startup) and a counter. The name distinguishes nodes, the tag distinguishes
  * restarts, and the counter distinguishes the IDs of one incarnation. This
  * needs no coordination, disk or clock. After a million restarts, the
- * probability that any two tags collide is still below 10^-19.
+ * probability that any two tags collide is still below 10^-19. The
+ * incarnation comes from lib/node/node.ts.
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills:

@@ -12,7 +12,8 @@
  * kills, every acknowledged element eventually reaches all nodes. A node writes
  * an element to its log in lin-kv before it acknowledges it, and replays that
  * log after a restart. With `--no-durable`, it answers immediately instead, and
- * a killed node loses the elements that no other node has received.
+ * a killed node loses the elements that no other node has received. The log is
+ * lib/blocks/kv_logs/write_ahead_log.ts.
  */
 import {
   array,

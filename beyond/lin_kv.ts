@@ -3,7 +3,7 @@
  * A linearizable key-value store for Maelstrom's lin-kv workload.
  *
  * The nodes replicate a log with Raft (Ongaro and Ousterhout, 2014; see
- * lib/blocks/raft.ts) and apply its commands to the store. Any node accepts
+ * lib/blocks/raft/) and apply its commands to the store. Any node accepts
  * requests and forwards them to the leader in batches. A node that cannot reach
  * the leader directly sends its batches through another node, called a relay.
  * Writes go through the log. Before the leader answers a read, it exchanges a

@@ -26,6 +26,9 @@
  * data in memory and do not tolerate kills. As an exception, `causal` sends any
  * transaction that appends to a list through the log, because all nodes must
  * agree on the order of appends.
+ *
+ * The shared log is lib/blocks/kv_logs/state_machine.ts. The other models send
+ * their writes with lib/blocks/selective_repeat.ts.
  */
 import {
   array,

@@ -3,7 +3,7 @@
  * The baseline for beyond/lin_kv.ts: basic Raft, as in Figure 2 of the paper by
  * Ongaro and Ousterhout. Each request, including a read, is forwarded to the
  * leader separately and becomes one log entry, which is replicated without
- * batching. Because this node is built on lib/blocks/raft.ts, it still uses
+ * batching. Because this node is built on lib/blocks/raft/raft.ts, it still uses
  * pre-votes, pipelining and group commit.
  *
  * Requests are never retried, because a request that received no reply may

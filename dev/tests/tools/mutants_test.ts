@@ -32,7 +32,7 @@ Deno.test("mutants: each applies to the current source and preserves its line co
 Deno.test("mutants: a replacement that matches twice is an error", () => {
   assert.throws(
     () => mutate("a b a", { ...named("kafka-no-dedup"), from: "a" }),
-    /kafka-no-dedup: the text to replace occurs 2 times in lib\/blocks\/state_machine.ts/,
+    /kafka-no-dedup: the text to replace occurs 2 times in lib\/blocks\/kv_logs\/state_machine.ts/,
   );
 });
 

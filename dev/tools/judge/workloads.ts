@@ -6,7 +6,7 @@
 import { type Body } from "@glomers/maelstrom";
 
 /** A client's update. Its value is a string that begins with its ID. */
-export interface Update {
+interface Update {
   readonly id: number;
   readonly key: string;
   readonly value: string;

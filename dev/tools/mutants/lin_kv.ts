@@ -9,7 +9,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-ack-not-synced",
     bug: "entries are acknowledged before they are synced to disk",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: `    return this.#whenSaved(() => {
       if (this.#completesRecovery`,
     to: `    return Promise.resolve().then(() => {
@@ -20,7 +20,7 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-change-early",
     bug:
       "a leader starts a membership change before committing an entry in its current term",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from:
       "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
     to:
@@ -38,7 +38,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-elects-once",
     bug: "no node starts an election after the first term",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "if (this.#silence < this.#electionTicks || isGone) return;",
     to: "if (this.#silence < ELECTION || isGone || this.#log.term > 0) return;",
     target: "lin-kv",
@@ -46,7 +46,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-half-is-enough",
     bug: "half of the members count as a majority",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "return Math.floor(this.members.length / 2) + 1;",
     to: "return Math.ceil(this.members.length / 2);",
     target: "lin-kv",
@@ -54,7 +54,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-install-not-synced",
     bug: "a snapshot is acknowledged before it is synced to disk",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: `    return this.#whenSaved(() =>
       this.#node.send(from, appended({ term, round, match: index }))
     );`,
@@ -66,7 +66,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-leader-counts-unsynced",
     bug: "a leader counts its own copy of an entry before syncing it",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "const index = this.#reached(this.#saved,",
     to: "const index = this.#reached(this.#log.last[0],",
     target: "lin-kv",
@@ -74,7 +74,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-log-ends-before-snapshot",
     bug: "a corrupt log that ends before its snapshot is not repaired",
-    file: "lib/blocks/raft_log.ts",
+    file: "lib/blocks/raft/raft_log.ts",
     from:
       "if (snapshot && this.last[0] < snapshot.at[0]) this.install(snapshot);",
     to: "",
@@ -83,7 +83,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-read-before-its-term",
     bug: "a new leader serves reads before it knows the commit index",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "const at = Math.max(this.#commit, this.#first);",
     to: "const at = this.#commit;",
     target: "lin-kv",
@@ -92,7 +92,7 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-read-without-a-quorum",
     bug:
       "a leader serves reads without confirming its leadership with a majority",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "const isReady = read.round <= round && read.index <= this.#applied;",
     to: "const isReady = read.index <= this.#applied + 0 * round;",
     target: "lin-kv",
@@ -100,7 +100,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-reopen-not-synced",
     bug: "entries read back after a process crash are assumed to be synced",
-    file: "lib/blocks/disk_log.ts",
+    file: "lib/blocks/raft/disk_log.ts",
     from: "await this.#syncAndMark();",
     to: "",
     target: "lin-kv",
@@ -108,7 +108,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-zeros-end-the-log",
     bug: "a zeroed sector of synced entries is taken for the end of the log",
-    file: "lib/blocks/disk_log_recovery.ts",
+    file: "lib/blocks/raft/disk_log_recovery.ts",
     from: "if (end >= synced)",
     to: "if (end >= synced || body.includes(0))",
     target: "lin-kv-corruption",
@@ -116,7 +116,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-says-it-later",
     bug: "a reply that waited for a disk sync is sent in a later term",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "if (this.#log.term === term) then();",
     to: "if (this.#log.term >= term) then();",
     target: "lin-kv",
@@ -125,7 +125,7 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-snapshot-not-restored",
     bug:
       "a restarted node skips the entries that its snapshot covers but does not load the snapshot",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "this.#machine.restore(snapshot.state);",
     to: "",
     target: "lin-kv",
@@ -141,7 +141,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-two-changes",
     bug: "a membership change starts before the previous change is committed",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from:
       "if (this.#change !== undefined || this.#log.changedAt > this.#commit) {",
     to: "if (this.#log.changedAt < 0) {",
@@ -150,7 +150,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-vote-not-synced",
     bug: "a vote is sent before it is synced to disk",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "this.#whenSaved(() => answer(this.#log.term, granted))",
     to: "Promise.resolve(answer(this.#log.term, granted))",
     target: "lin-kv",
@@ -158,7 +158,7 @@ export const raftBugs: readonly Bug[] = [
   {
     name: "raft-votes-for-the-short",
     bug: "a node votes for a candidate whose log is shorter than its own",
-    file: "lib/blocks/raft.ts",
+    file: "lib/blocks/raft/raft.ts",
     from: "last[1] === lastTerm && last[0] >= index;",
     to: "last[1] === lastTerm;",
     target: "lin-kv",

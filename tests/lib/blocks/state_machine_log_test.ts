@@ -89,7 +89,7 @@ Deno.test("state machine: the late write of an earlier incarnation is not mistak
 Deno.test("state machine: every node skips a slot that holds another program's value or an old call for help", async () => {
   const cluster = await startCluster(2);
   put(cluster, 1, { not: "an entry" });
-  put(cluster, 2, ["", [["help", 0, []]]]); // Release 1.9.0 stored such calls.
+  put(cluster, 2, ["", [["help", 0, []]]]); // Earlier releases stored these.
   for (const word of ["a", "b"]) await cluster.call("n0", say({ word }));
   await cluster.restart(["n0"]);
   await cluster.pass(1000);

@@ -28,7 +28,7 @@ Deno.test("sizes: accented text is measured without being encoded, which is slow
   const { encode } = TextEncoder.prototype;
   TextEncoder.prototype.encode = () => assert.fail("The text was encoded.");
   try {
-    const value = { name: "José\n€🐢".repeat(200_000) };
+    const value = { name: "café\n€🐢".repeat(200_000) };
     assert.equal([...inBatches([value, value])].length, 2);
   } finally {
     TextEncoder.prototype.encode = encode;

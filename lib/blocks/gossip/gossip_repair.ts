@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Node } from "../node/node.ts";
-import { canonicalJson } from "../protocol/json.ts";
-import { type Body, message } from "../protocol/messages.ts";
+import { type Node } from "../../node/node.ts";
+import { canonicalJson } from "../../protocol/json.ts";
+import { type Body, message } from "../../protocol/messages.ts";
 import {
   array,
   natural,
@@ -13,7 +13,7 @@ import {
   type Of,
   optional,
   string,
-} from "../protocol/shapes.ts";
+} from "../../protocol/shapes.ts";
 import { AntiEntropy, type AntiEntropyOptions } from "./anti_entropy.ts";
 import {
   rangesBeyond,

@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "../protocol/errors.ts";
-import { groupCommit } from "./groups.ts";
-import { message } from "../protocol/messages.ts";
-import { type Node } from "../node/node.ts";
+import { ErrorCode, RpcError } from "../../protocol/errors.ts";
+import { groupCommit } from "../groups.ts";
+import { message } from "../../protocol/messages.ts";
+import { type Node } from "../../node/node.ts";
 import { ReplicatedLog } from "./replicated_log.ts";
-import { type Timer } from "../node/runtime.ts";
+import { type Timer } from "../../node/runtime.ts";
 import {
   array,
   natural,
   type Shape,
   string,
   tuple,
-} from "../protocol/shapes.ts";
-import { inBatches } from "../protocol/sizes.ts";
+} from "../../protocol/shapes.ts";
+import { inBatches } from "../../protocol/sizes.ts";
 
 /**
  * A batch of one node's commands. A node that has several batches in flight

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { ErrorCode, isCode } from "../protocol/errors.ts";
-import { type KV, type KVOptions } from "../rpc/kv.ts";
-import { type Shape } from "../protocol/shapes.ts";
+import { ErrorCode, isCode } from "../../protocol/errors.ts";
+import { type KV, type KVOptions } from "../../rpc/kv.ts";
+import { type Shape } from "../../protocol/shapes.ts";
 
 const retry = { retry: true };
 /** The number of slots up to which it is cheaper to read beyond the log's end. */

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Disk, DiskError, withOverwrite } from "../node/disk.ts";
-import { type Shape } from "../protocol/shapes.ts";
+import { type Disk, DiskError, withOverwrite } from "../../node/disk.ts";
+import { type Shape } from "../../protocol/shapes.ts";
 import {
   CURRENT_FORMAT,
   decodeLog,

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Node } from "../node/node.ts";
-import { type Timer } from "../node/runtime.ts";
-import { message } from "../protocol/messages.ts";
-import { natural, type Shape, string, tuple } from "../protocol/shapes.ts";
-import { jsonBytes, MAX_BATCH_BYTES } from "../protocol/sizes.ts";
-import { elapsed } from "./elapsed.ts";
+import { type Node } from "../../node/node.ts";
+import { type Timer } from "../../node/runtime.ts";
+import { message } from "../../protocol/messages.ts";
+import { natural, type Shape, string, tuple } from "../../protocol/shapes.ts";
+import { jsonBytes, MAX_BATCH_BYTES } from "../../protocol/sizes.ts";
+import { elapsed } from "../elapsed.ts";
 import { range, SlotLog } from "./slots.ts";
 
 /** The number of slots that are merged into one segment. */

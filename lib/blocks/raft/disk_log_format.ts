@@ -14,7 +14,7 @@
  *
  * @module
  */
-import { parse, stringify } from "../protocol/json.ts";
+import { parse, stringify } from "../../protocol/json.ts";
 import {
   boolean,
   integer,
@@ -23,7 +23,7 @@ import {
   type Of,
   optional,
   string,
-} from "../protocol/shapes.ts";
+} from "../../protocol/shapes.ts";
 
 /** The names of formats 1 to 3. */
 const FORMATS = ["maelstrom-log", "maelstrom-log-2", "maelstrom-log-3"];

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Node } from "../node/node.ts";
-import { integer, type Shape } from "../protocol/shapes.ts";
+import { type Node } from "../../node/node.ts";
+import { integer, type Shape } from "../../protocol/shapes.ts";
 
 /**
  * A family of spanning trees, one rooted at each node. Each tree is laid out

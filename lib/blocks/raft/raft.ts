@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type Disk } from "../node/disk.ts";
-import { ErrorCode, RpcError } from "../protocol/errors.ts";
-import { message } from "../protocol/messages.ts";
-import { type Node } from "../node/node.ts";
+import { type Disk } from "../../node/disk.ts";
+import { ErrorCode, RpcError } from "../../protocol/errors.ts";
+import { message } from "../../protocol/messages.ts";
+import { type Node } from "../../node/node.ts";
 import {
   entryOf,
   type Position,
@@ -17,7 +17,7 @@ import {
   type RaftLogView,
   snapshot,
 } from "./raft_log.ts";
-import { RoundTrip } from "./round_trip.ts";
+import { RoundTrip } from "../round_trip.ts";
 import {
   array,
   boolean,
@@ -26,8 +26,8 @@ import {
   optional,
   type Shape,
   tuple,
-} from "../protocol/shapes.ts";
-import { inBatches, jsonBytes } from "../protocol/sizes.ts";
+} from "../../protocol/shapes.ts";
+import { inBatches, jsonBytes } from "../../protocol/sizes.ts";
 
 /**
  * The state machine that Raft replicates. Every node has a copy, which only the

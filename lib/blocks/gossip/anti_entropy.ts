@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Message, message } from "../protocol/messages.ts";
-import { type Node } from "../node/node.ts";
-import { type Timer } from "../node/runtime.ts";
-import { natural, type Shape, string } from "../protocol/shapes.ts";
-import { elapsed } from "./elapsed.ts";
+import { type Message, message } from "../../protocol/messages.ts";
+import { type Node } from "../../node/node.ts";
+import { type Timer } from "../../node/runtime.ts";
+import { natural, type Shape, string } from "../../protocol/shapes.ts";
+import { elapsed } from "../elapsed.ts";
 import {
   rangesBeyond,
   type Run,

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { groupCommit } from "./groups.ts";
-import { type KV } from "../rpc/kv.ts";
-import { type Node } from "../node/node.ts";
-import { array, object, type Shape, string } from "../protocol/shapes.ts";
+import { groupCommit } from "../groups.ts";
+import { type KV } from "../../rpc/kv.ts";
+import { type Node } from "../../node/node.ts";
+import { array, object, type Shape, string } from "../../protocol/shapes.ts";
 import { SlotLog } from "./slots.ts";
 
 /** The options of {@linkcode WriteAheadLog}. */

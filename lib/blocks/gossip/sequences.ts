@@ -21,8 +21,8 @@ import {
   type Shape,
   string,
   tuple,
-} from "../protocol/shapes.ts";
-import { inBatches } from "../protocol/sizes.ts";
+} from "../../protocol/shapes.ts";
+import { inBatches } from "../../protocol/sizes.ts";
 
 /**
  * Consecutive values of one origin. `start` is the sequence number of the first

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Disk, DiskError } from "../node/disk.ts";
+import { type Disk, DiskError } from "../../node/disk.ts";
 import { DiskLog } from "./disk_log.ts";
 import {
   array,
@@ -14,7 +14,7 @@ import {
   type Shape,
   string,
   tuple,
-} from "../protocol/shapes.ts";
+} from "../../protocol/shapes.ts";
 
 /**
  * A log entry, which holds a command or a membership change. A leader begins
