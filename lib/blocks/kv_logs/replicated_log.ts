@@ -15,7 +15,7 @@ import { range, SlotLog } from "./slots.ts";
 const SEGMENT_SLOTS = 128;
 /** The maximum number of slots or segments to request in one round trip. */
 const MAX_WINDOW = 256;
-/** The duration after which a read saves round trips instead of requests, in ms. */
+/** How long a node finds unreported slots before it reads far ahead, in ms. */
 const HURRY = 150;
 
 /**
@@ -79,7 +79,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
 
   readonly #slots: SlotLog<Chosen<T>, null>;
   readonly #segments: SlotLog<T | null, null>;
-  /** The known slots that wait for an earlier one. An invalid entry is null. */
+  /** The known slots that are not applied yet. An invalid entry is null. */
   readonly #early = new Map<number, { entry: T | null; isReported: boolean }>();
   /** The applied entries of the unfinished segment, under its number. */
   readonly #unsaved = new Map<number, T[]>();
@@ -200,9 +200,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     return this.node.linKv.usualDelay > SLOW;
   }
 
-  /** Judges one round trip by the same standard. The usual delay spans three. */
+  /** Whether a round trip that has just ended suggests a fast network. */
   #wasFast(sentAt: number): boolean {
-    return 3 * elapsed(this.node, sentAt) <= SLOW;
+    return 3 * elapsed(this.node, sentAt) <= SLOW; // A usual delay spans three.
   }
 
   /** On a slow network the polls go on, so that they notice when it is fast. */
@@ -256,8 +256,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Catches up for at most `ms`, because a busy writer can stay ahead of the
-   * reads for seconds. Without any reply from lin-kv, the wait goes on.
+   * Catches up, but stops waiting after `ms` if lin-kv has answered by then. A
+   * busy writer can stay ahead of the reads for seconds.
    */
   async catchUpWithin(ms: number): Promise<void> {
     const roundTrips = this.#roundTrips;
@@ -267,9 +267,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Reads up to the first empty slot. A node is usually only a few slots behind,
-   * so it requests as many as it has already missed. If those are more than two
-   * segments, it skips ahead through the segments.
+   * Reads up to the first empty slot. `missed` estimates the node's backlog from
+   * the slots found so far, and sets the number of reads in the next round trip.
+   * Above two segments, the node skips ahead through the segments.
    */
   async #read(): Promise<void> {
     const start = this.node.now();

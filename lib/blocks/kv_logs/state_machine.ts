@@ -49,7 +49,7 @@ const BACKOFF = 4;
 const HELP_DELAY = 20;
 /** The minimum time between two checks for a call for help, in ms. */
 const HELP_INTERVAL = 500;
-/** The fewest slots between them. A writer that is seldom busy starves no one. */
+/** The fewest slots between two such checks. An idle writer starves no one. */
 const HELP_SLOTS = 2;
 /** The shortest timeout for a writer, in ms. */
 const MIN_TIMEOUT = 1000;
@@ -86,13 +86,13 @@ export interface StateMachineOptions<C, R> {
 
 /**
  * A replicated state machine (Schneider, "Implementing Fault-Tolerant Services
- * Using the State Machine Approach", 1990). All commands go through one
- * log in lin-kv (`replicated_log.ts`), and every node applies each command
- * once, in log order. One node, the *owner*, normally writes for the whole
- * cluster (group commit). A node that gets no reply from the owner sends its
- * commands to another reachable writer or writes them itself. Sharing a writer
- * is only an optimization that saves messages. Safety requires only that no log
- * slot is written more than once. A node can have only one such machine.
+ * Using the State Machine Approach", 1990). All commands go through one log in
+ * lin-kv (`replicated_log.ts`), and every node applies each command once, in log
+ * order. One node, the *owner*, normally writes for the whole cluster. A node
+ * whose batch does not appear in the log in time writes it itself, until it hears
+ * from an earlier writer. Sharing a writer only saves messages. Safety requires
+ * only that no slot is written more than once. A node can have only one such
+ * machine.
  *
  * | message | from            | to         | meaning                      |
  * | ------- | --------------- | ---------- | ---------------------------- |
@@ -181,7 +181,7 @@ export class StateMachine<C, R> {
   readonly #inFlight = new Map<number, (results: R[]) => void>();
   /** The position of this node's writer in the cluster. The owner's is 0. */
   #writer = 0;
-  /** The number of timeouts since a writer last succeeded. */
+  /** The number of batches in a row that were still unwritten at their timeout. */
   #timeouts = 0;
   readonly #avoided = new Set<string>();
   /** Queues batches for the next available log slot. */
@@ -221,11 +221,14 @@ export class StateMachine<C, R> {
     });
     this.#log = new ReplicatedLog(node, name, {
       shape: batches,
+      // Applies the batches, and keeps those that were not duplicates.
       apply: (batches) => batches.filter((batch) => this.#applyOnce(batch)),
       merge: (slots) => merge(slots.flat()),
       // A segment merges all batches, so it cannot give the results of one.
       accepts: (batches) => !batches.some(([, n]) => this.#inFlight.has(n)),
     });
+    // Commands are grouped twice: each node collects its own into a batch, and a
+    // writer collects the batches of all nodes into a slot.
     this.submit = groupCommit(
       node,
       0,
@@ -319,12 +322,12 @@ export class StateMachine<C, R> {
     const { promise, resolve } = Promise.withResolvers<R[]>();
     this.#inFlight.set(number, resolve);
     this.#deliver(batch);
-    return await promise;
+    return await promise; // `#applyOnce` resolves it, whoever writes the batch.
   }
 
   /**
-   * Sends a batch to the current writer. If that times out, or there is no
-   * other writer, this node writes the batch itself.
+   * Sends a batch to the current writer, and checks later that it was written. If
+   * not, or if there is no other writer, this node writes the batch itself.
    */
   async #deliver(batch: Batch<C>): Promise<void> {
     const node = this.#node;
@@ -414,6 +417,7 @@ export class StateMachine<C, R> {
     this.#waiting = this.#unapplied([...this.#waiting, ...batches]);
     const [oldest] = inBatches(this.#waiting);
     if (oldest === undefined) return;
+    // A late copy of a write only delays the help until the next lost slot.
     await linKv.write(`${this.#name}/waiting/${id}`, oldest, retry);
     await linKv.write(`${this.#name}/call`, this.#node.random(), retry);
   }
@@ -451,8 +455,8 @@ function nonEmptyArray<T>(item: Shape<T>): Shape<T[]> {
 }
 
 /**
- * Merges batches, keeping all commands in order and the last batch number of
- * each lane.
+ * Merges batches into one per lane, with that lane's last number. The first holds
+ * the commands of all lanes, so that they keep their order.
  */
 function merge<C>(batches: readonly Batch<C>[]): Batch<C>[] {
   const merged = batches.flatMap(([, , commands]) => commands);
