@@ -26,6 +26,11 @@ const ARCHIVED: ReadonlySet<string> = new Set([
   ...IS_PACKAGE ? ["dist"] : ["checkers", "deno.json", "deno.lock", "run.sh"],
 ]);
 
+/** The other members of the workspace. A frozen lock file must match their imports. */
+const LOCKED_MEMBERS: readonly string[] = IS_PACKAGE
+  ? []
+  : ["dev/deno.json", "dev/test_support/deno.json"];
+
 /** The file in the archive that starts glomers. */
 const ENTRY_POINT = IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh";
 
@@ -69,7 +74,8 @@ export function formatWorkflow({ workflowSteps }: Language): string {
  */
 export function archiveInstallation(projectRoot: string): void {
   const names = readdirSync(INSTALLATION)
-    .filter((name) => ARCHIVED.has(name) || name.endsWith(".ts"));
+    .filter((name) => ARCHIVED.has(name) || name.endsWith(".ts"))
+    .concat(LOCKED_MEMBERS);
   const { error, status, stderr } = spawnSync(
     "tar",
     // GNU tar would take the drive in an absolute path for a host.
