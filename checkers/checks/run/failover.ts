@@ -162,6 +162,7 @@ export function checkFailover(
       operations,
       drafts: [{
         type,
+        called: "no-failover",
         headline:
           say`${names} formed a majority but did not serve their clients`,
         steps: [

@@ -16,6 +16,7 @@ export interface Arrivals {
   readonly type: string;
   /** A server, or "clients". */
   readonly from: string;
+  readonly isReply: boolean;
   /** The time that the receiver needs for them, in ms. */
   work: number;
   count: number;
@@ -77,7 +78,7 @@ export class Inbox {
   }
 
   add(packet: Packet): void {
-    const { src, bytes, body: { type } } = packet;
+    const { src, bytes, body: { type, in_reply_to } } = packet;
     const work = 1000 * Math.max(1, bytes / UNIT) / this.capacity;
     const content = contentOf(packet);
     const equals = this.#contents.get(content) ?? 0;
@@ -89,7 +90,15 @@ export class Inbox {
     const second = this.#observe();
     const arrivals = second.arrivals.getOrInsertComputed(
       `${from} ${type}`,
-      () => ({ type, from, work: 0, count: 0, bytes: 0, copies: 0 }),
+      () => ({
+        type,
+        from,
+        isReply: in_reply_to !== undefined,
+        work: 0,
+        count: 0,
+        bytes: 0,
+        copies: 0,
+      }),
     );
     second.work += work;
     arrivals.work += work;

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { findingsOf, plain } from "@glomers/checkers/findings";
 import {
+  ErrorCode,
   integer,
   message,
   type Node,
   type Program,
+  RpcError,
   string,
 } from "@glomers/maelstrom";
 import { needs } from "@glomers/test-support";
@@ -14,6 +16,7 @@ import { VirtualScheduler } from "../clock/scheduler.ts";
 import { type FaultStep } from "../api/faults.ts";
 import { Inbox } from "../network/inbox.ts";
 import { Packet } from "../network/journal.ts";
+import { remediesFor } from "../run/overload/remedies.ts";
 import { reevaluateRun } from "../run/reevaluate.ts";
 import { kindsOf } from "../run/test_result.ts";
 import { simulate } from "../run/run.ts";
@@ -118,9 +121,40 @@ Deno.test("capacity: a retry storm is explained once, and backoff ends it", asyn
     textOf(storm),
     /queue of n0 .* from 1\d s .* `news` messages from n1 and n2, .* 9\d% were copies.* From 1 s to 10 s, the run had 2 cut links/,
   );
+  assert.match(
+    textOf(storm),
+    /repeat `news` messages with exponential backoff/,
+  );
   const calm = await simulate(runOf(), resender({ backoff: 2 }));
   assert.equal(calm.valid, true);
   assert.ok(calm.queues!.longest.wait < 1000);
+});
+
+Deno.test("capacity: each remedy needs its evidence", () => {
+  const small = {
+    type: "news",
+    senders: ["n1"],
+    isReply: false,
+    work: 1000,
+    count: 100,
+    bytes: 5000,
+    copies: 10,
+  };
+  const cases = [
+    [{}, ["in flight"]],
+    [{ copies: 90 }, ["backoff"]],
+    [{ bytes: 500_000 }, ["smaller"]],
+    [{ copies: 90, bytes: 500_000 }, ["backoff", "smaller"]],
+    [{ isReply: true }, ["requests", "in flight"]],
+    [{ senders: ["clients"], copies: 90 }, null],
+  ] as const;
+  for (const [change, expected] of cases) {
+    const text = remediesFor("n0", { ...small, ...change }).join(" ");
+    assert.deepEqual(
+      text.match(/requests|in flight|backoff|smaller/g),
+      expected,
+    );
+  }
 });
 
 Deno.test("capacity: without the flag, nothing is queued or judged", async () => {
@@ -161,6 +195,8 @@ Deno.test("capacity: a burst at a healthy node is a flood only if a fault caused
     textOf(afterRestart),
     /flooded n1.*`filler` message from n0.* 1 kill of n0/,
   );
+  assert.match(textOf(afterRestart), /make `filler` messages smaller/);
+  assert.doesNotMatch(textOf(afterRestart), /backoff/);
   const atEveryStart = await simulate(run, burstsAt(() => true));
   assert.ok(!typesOf(atEveryStart).includes("flood"));
 });
@@ -190,6 +226,7 @@ Deno.test(
         textOf(result),
       );
       assert.match(textOf(result), advice);
+      assert.doesNotMatch(textOf(result), /backoff|smaller|in flight/);
       assert.equal(/--rate/.test(textOf(result)), flags !== "");
     }
   },
@@ -240,6 +277,99 @@ Deno.test("capacity: a value that is merely queued is not lost, but a dropped on
   assert.deepEqual([queued.valid, typesOf(queued)], [true, []]);
   const dropped = await simulate(runOf(flags), sendsOnce);
   assert.deepEqual([dropped.valid, typesOf(dropped)[0]], [false, "lost"]);
+});
+
+const SHORT = "--node-count 1 --concurrency 4 --time-limit 3 --rate 30";
+
+/** Gives a node so much work near the end of a short run that the run is stopped. */
+const swamped = (program: Program): Program => (node) => {
+  program(node);
+  node.on(filler, () => {});
+  node.onInit(() => void node.after(2900, () => occupy(node, node.id, 100)));
+};
+
+/**
+ * Returns a Kafka node whose first commit takes effect but is not acknowledged.
+ * The messages of that poll count as unpolled, and later clients start after them.
+ *
+ * @param hidden an offset that no poll returns
+ */
+const kafkaLog = (hidden?: number): Program => (node) => {
+  const logs = new Map<string, unknown[]>();
+  const committed: Record<string, number> = {};
+  node.serve("kafka", {
+    send: ({ key, msg }) => ({
+      type: "send_ok",
+      offset: logs.getOrInsert(key, []).push(msg) - 1,
+    }),
+    poll: ({ offsets }) => ({
+      type: "poll_ok",
+      msgs: Object.fromEntries(
+        Object.entries(offsets).map(([key, from]) => [
+          key,
+          [...logs.get(key)?.entries() ?? []]
+            .filter(([offset]) => offset >= from && offset !== hidden),
+        ]),
+      ),
+    }),
+    commit_offsets({ offsets }) {
+      const isFirst = Object.keys(committed).length === 0;
+      for (const [key, offset] of Object.entries(offsets)) {
+        committed[key] = Math.max(offset, committed[key] ?? 0);
+      }
+      if (isFirst) throw new RpcError(ErrorCode.crash, "unknown outcome");
+      return { type: "commit_offsets_ok" };
+    },
+    list_committed_offsets: ({ keys }) => ({
+      type: "list_committed_offsets_ok",
+      offsets: Object.fromEntries(
+        Object.entries(committed).filter(([key]) => keys.includes(key)),
+      ),
+    }),
+  });
+};
+
+Deno.test("capacity: a message is not lost if the final polls never ran, but a gap is still wrong", async () => {
+  const run = runOf(
+    `${SHORT} -w kafka --key-count 1 --request-mix probing`,
+    [],
+  );
+  assert.equal((await simulate(run, kafkaLog())).valid, true);
+  const correct = await simulate(run, swamped(kafkaLog()));
+  assert.deepEqual(
+    [correct.valid, typesOf(correct)],
+    ["unknown", ["too-much-load"]],
+  );
+  assert.ok(typesOf(await simulate(run, kafkaLog(5))).includes("lost-write"));
+  const gap = await simulate(run, swamped(kafkaLog(5)));
+  assert.equal(gap.valid, false);
+  assert.match(typesOf(gap)[0], /poll-skip/);
+});
+
+/** Returns a register store whose writes become visible after a delay, in ms. */
+const slowStore = (delay: number): Program => (node) => {
+  const values = new Map<unknown, unknown>();
+  node.serve("txn-rw-register", {
+    txn({ txn: [[f, key, value]] }) {
+      if (f === "w") node.after(delay, () => void values.set(key, value));
+      const result = f === "w" ? value : values.get(key) ?? null;
+      return { type: "txn_ok", txn: [[f, key, result]] };
+    },
+  });
+};
+
+Deno.test("capacity: a slow store is not called empty if the final reads never ran", async () => {
+  const run = runOf(
+    `${SHORT} -w txn-rw-register --consistency-models read-committed ` +
+      "--key-count 1 --max-writes-per-key 1000 --max-txn-length 1 --rate 80 " +
+      "--capacity 200 --check-convergence",
+    [],
+  );
+  assert.equal((await simulate(run, slowStore(4000))).valid, true);
+  const stopped = await simulate(run, swamped(slowStore(4000)));
+  assert.deepEqual(typesOf(stopped), ["too-much-load"]);
+  const empty = await simulate(run, slowStore(1e6));
+  assert.ok(typesOf(empty).includes("nothing-stored"));
 });
 
 Deno.test(

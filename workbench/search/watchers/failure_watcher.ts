@@ -26,11 +26,10 @@ export class CertainFailure extends Error {
   }
 }
 
-/** A later poll may still return a message that was passed over. */
+/** Checks whether no later read can refute a finding. */
 const isFinal = (finding: { readonly type: string }): boolean => {
   const { category, needsFinalReads } = traitsOf(finding);
-  return category === "safety" && !needsFinalReads &&
-    finding.type !== "lost-write";
+  return category === "safety" && !needsFinalReads;
 };
 
 export class FailureWatcher {

@@ -183,8 +183,9 @@ function failuresOf(
   finding: Finding,
   failures: readonly FailedRequest[],
 ): readonly FailedRequest[] {
+  // A failed failover is only about the requests of one partition, which it lists.
   if (
-    finding.type === "unavailable" ||
+    finding.type === "unavailable" && finding.called !== "no-failover" ||
     traitsOf(finding).pattern === "ignored-reply"
   ) {
     return failures;

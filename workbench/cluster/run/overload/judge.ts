@@ -36,9 +36,11 @@ import {
   percent,
   type QueueRecord,
   steadyPeriod,
+  trafficOf,
   type Use,
   worstEpisode,
 } from "./queues.ts";
+import { remediesFor } from "./remedies.ts";
 
 /** Runs the same program with other options. */
 type RunTwin = (options: RunOptions) => Promise<QueueRecord>;
@@ -201,15 +203,24 @@ export async function judgeOverload(
   );
   const comparison = `Without faults, the same seed ${describeUse(use)}`;
   const context = `${outage.text} ${comparison}.`;
+  const remedies = (shown: Episode): string[] =>
+    trafficOf(record.queues, shown).slice(0, 1)
+      .flatMap((heaviest) => remediesFor(shown.id, heaviest));
   if (lasting && needed <= within) {
     const headline = record.stoppedFor === undefined
       ? `${lasting.id} was still overloaded ${within} s after the last fault`
       : `${lasting.id} got a queue that cannot drain within ${within} s of the last fault`;
-    return conclude("overload", headline, lasting, context);
+    return conclude(
+      "overload",
+      headline,
+      lasting,
+      context,
+      ...remedies(lasting),
+    );
   }
   if (flood) {
     const headline = `A fault elsewhere flooded ${flood.id}`;
-    return conclude("flood", headline, flood, context);
+    return conclude("flood", headline, flood, context, ...remedies(flood));
   }
   if (needed > within) {
     return conclude(

@@ -64,7 +64,10 @@ export interface QueueSummary {
   readonly waits: Readonly<Record<string, readonly number[]>>;
 }
 
-type Total = "work" | "count" | "bytes" | "copies";
+/** The messages of one type that arrived while a queue grew. */
+export interface Traffic extends Readonly<Omit<Arrivals, "from">> {
+  readonly senders: readonly string[];
+}
 
 const list = new Intl.ListFormat("en-GB");
 
@@ -131,25 +134,43 @@ export function worstEpisode(
   return { id, start, end, peakAt, wait: waits[peakAt] };
 }
 
+/** Returns the traffic that made a queue grow, with the most work first. */
+export function trafficOf(
+  queues: Queues,
+  { id, start, peakAt }: Episode,
+): Traffic[] {
+  const arrivals = (queues.get(id) ?? []).slice(start, peakAt + 1)
+    .flatMap((second) => [...second?.arrivals.values() ?? []]);
+  return [...Map.groupBy(arrivals, ({ type }) => type)].map(([type, part]) => {
+    const sum = (field: "work" | "count" | "bytes" | "copies"): number =>
+      part.reduce((total, each) => total + each[field], 0);
+    return {
+      type,
+      senders: [...new Set(part.map(({ from }) => from))].sort(),
+      isReply: part.every(({ isReply }) => isReply),
+      work: sum("work"),
+      count: sum("count"),
+      bytes: sum("bytes"),
+      copies: sum("copies"),
+    };
+  }).toSorted((a, b) => b.work - a.work);
+}
+
 /** Returns sentences that say how long a queue was, and what filled it. */
 export function describeEpisode(
   { queues, runEnd, stoppedFor }: QueueRecord,
-  { id, start, end, peakAt, wait }: Episode,
+  episode: Episode,
 ): string[] {
-  const growth = (queues.get(id) ?? []).slice(start, peakAt + 1);
-  const arrivals = growth.flatMap((second) => [
-    ...second?.arrivals.values() ?? [],
-  ]);
-  const sum = (part: Arrivals[], field: Total): number =>
-    part.reduce((total, each) => total + each[field], 0);
-  const work = sum(arrivals, "work");
-  const types = [...Map.groupBy(arrivals, ({ type }) => type)]
-    .toSorted(([, a], [, b]) => sum(b, "work") - sum(a, "work"))
-    .filter(([, part], rank) => rank === 0 || sum(part, "work") > work / 5);
+  const { id, start, end, peakAt, wait } = episode;
+  const traffic = trafficOf(queues, episode);
+  const work = traffic.reduce((total, part) => total + part.work, 0);
+  const types = traffic.filter((part, rank) =>
+    rank === 0 || part.work > work / 5
+  );
   const until = end >= runEnd
     ? `the run ${stoppedFor ? "was stopped" : "ended"} at ${runEnd}`
     : end;
-  const ratio = work / 1000 / growth.length;
+  const ratio = work / 1000 / (peakAt + 1 - start);
   return [
     wait <= LONG_WAIT
       ? `${id} was still fully busy at ${peakAt} s.`
@@ -160,17 +181,15 @@ export function describeEpisode(
         ratio.toFixed(1)
       } times as much as it can handle.`
       : `In that time, its messages needed ${percent(ratio)} of its capacity.`,
-    ...types.map(([type, part]) => {
-      const count = sum(part, "count");
-      const copies = sum(part, "copies");
-      const senders = [...new Set(part.map(({ from }) => from))].sort();
-      return `${percent(sum(part, "work") / work)} of that was ` +
+    ...types.map((part) => {
+      const { type, senders, count, bytes, copies } = part;
+      return `${percent(part.work / work)} of that was ` +
         `${countOf(count, `\`${type}\` message`)} from ${
           senders.length > 4
             ? `${senders.length} senders`
             : list.format(senders)
         }, with ${
-          Math.round(sum(part, "bytes") / count).toLocaleString("en")
+          Math.round(bytes / count).toLocaleString("en")
         } bytes on average. ` +
         (copies === 0
           ? "None was a copy of one that was still waiting."
