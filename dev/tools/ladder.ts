@@ -374,7 +374,7 @@ async function ladder(
   const progress = new Progress(claims.length * seeds);
   await runSeries(satisfied, pool, {
     seeds,
-    ended: (failed) => progress.ended(failed),
+    ended: (valid) => progress.ended(valid),
   });
   progress.stop();
   const found = new Map<Claim, ClaimResult>();

@@ -31,7 +31,7 @@ interface SeriesOptions {
   /** The number of failures after which a series starts no more runs. */
   readonly maxFailures?: number;
   /** Called after each run. */
-  readonly ended?: (failed: boolean) => void;
+  readonly ended?: (valid: Verdict["valid"]) => void;
 }
 
 /** Runs the remaining seeds of each series, and adds the results to it. */
@@ -52,7 +52,7 @@ export async function runSeries(
   }
   for await (const [{ index, run }, verdict] of pool.all(jobs())) {
     all[index].results.push([run, verdict]);
-    ended?.(verdict.valid === false);
+    ended?.(verdict.valid);
   }
 }
 

@@ -196,7 +196,7 @@ export async function soak(
     columns: mixes.map(({ name }) => name),
   }, share);
   for await (const [job, verdict] of pool.all(jobs())) {
-    progress.ended(verdict.valid === false);
+    progress.ended(verdict.valid);
     const { number, cell: { subject, mix } } = job;
     const text = await tally.add(
       number,

@@ -70,27 +70,33 @@ export class ProgressLine implements Disposable {
   }
 }
 
-/** A progress line that counts finished and failed seeds. */
+/** A progress line that counts finished seeds by their verdicts. */
 export class Progress extends ProgressLine {
   #count = 0;
   #failed = 0;
+  #unknown = 0;
 
   constructor(private readonly total: number, line?: StatusLine) {
     super(line);
     this.draw(this.#text, 0);
   }
 
-  /** Counts a finished run. */
-  ended(failed: boolean): void {
+  /** Counts a finished run, which has no verdict if it was skipped. */
+  ended(valid: boolean | "unknown" | undefined): void {
     this.#count++;
-    if (failed) this.#failed++;
+    if (valid === false) this.#failed++;
+    if (valid === "unknown") this.#unknown++;
     this.update(() => this.#text, this.#count / this.total);
   }
 
   get #text(): string {
     const rate = this.#count / this.seconds;
-    return `${this.#count}/${counted(this.total, "seed")}, ` +
-      `${this.#failed} failed, ${rate.toFixed(rate < 10 ? 1 : 0)}/s`;
+    return [
+      `${this.#count}/${counted(this.total, "seed")}`,
+      `${this.#failed} failed`,
+      ...this.#unknown > 0 ? [`${this.#unknown} unknown`] : [],
+      `${rate.toFixed(rate < 10 ? 1 : 0)}/s`,
+    ].join(", ");
   }
 
   /** Prints a permanent message above the status line. */

@@ -107,6 +107,19 @@ Deno.test("applied checks: fuzz applies each check within five runs", async () =
   assert.equal(caveatsOf(await search(CLAIMS, uniqueIds, 2)).length, 3);
 });
 
+Deno.test("applied checks: the deadline of an overload run counts only if it was requested", async () => {
+  const flags = "--nemesis partition --capacity 10 --rate 1 --time-limit 4";
+  const namesWith = async (more: string): Promise<string[]> => {
+    const { appliedChecks = {} } = await search(flags + more, uniqueIds, 3);
+    return Object.keys(appliedChecks).filter((name) => appliedChecks[name] > 0);
+  };
+  assert.deepEqual(await namesWith(""), ["capacity"]);
+  assert.deepEqual(await namesWith(" --recovers-within 2"), [
+    "recovers-within",
+    "capacity",
+  ]);
+});
+
 Deno.test(
   "applied checks: five runs expose a false claim",
   needs("slow"),

@@ -61,7 +61,7 @@ Deno.test("progress: long messages wrap and are never overwritten by the status 
   printingOn(screen, () => {
     const progress = new Progress(3, new StatusLine(screen));
     for (let seed = 1; seed <= 3; seed++) {
-      progress.ended(true);
+      progress.ended(false);
       progress.inform(`\ninvalid: lost\n${REPLAY}`);
     }
     progress.stop();
@@ -70,6 +70,18 @@ Deno.test("progress: long messages wrap and are never overwritten by the status 
   assert.equal(shown.split(REPLAY).length, 4, screen.lines.join("\n"));
   assert.match(shown, /3\/3 seeds, 3 failed, [\d.]+\/s$/);
   assert.ok(!shown.includes("━"), "no bar is left");
+});
+
+Deno.test("progress: seeds with an unknown verdict are counted apart from the others", () => {
+  const screen = new Screen(80);
+  printingOn(screen, () => {
+    const progress = new Progress(4, new StatusLine(screen));
+    for (const valid of [true, "unknown", false, "unknown"] as const) {
+      progress.ended(valid);
+    }
+    progress.stop();
+  });
+  assert.match(screen.lines.join(""), /4\/4 seeds, 1 failed, 2 unknown, /);
 });
 
 Deno.test("progress: the status line never wraps and can be erased", () => {

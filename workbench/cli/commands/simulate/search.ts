@@ -106,7 +106,7 @@ export async function search(
     if (verdict.valid === true && verdict.figures) {
       measured.push(verdict.figures);
     }
-    progress.ended(verdict.valid === false);
+    progress.ended(verdict.valid);
     const example = await tally.add(job.number, verdict, async () => {
       const { findings, text, isReproduced } = await describeSeed(
         job,

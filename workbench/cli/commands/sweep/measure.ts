@@ -91,7 +91,7 @@ export async function measure(
     plan,
     pools,
     signal,
-    (run) => progress.ended(run?.valid === false),
+    (run) => progress.ended(run?.valid),
   );
   const hasUnusableProgram = !signal.aborted &&
     pools.usable.size < programs.length;
