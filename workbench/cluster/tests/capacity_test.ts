@@ -353,7 +353,7 @@ const slowStore = (delay: number): Program => (node) => {
     txn({ txn: [[f, key, value]] }) {
       if (f === "w") node.after(delay, () => void values.set(key, value));
       const result = f === "w" ? value : values.get(key) ?? null;
-      return { type: "txn_ok", txn: [[f, key, result]] };
+      return { type: "txn_ok", txn: [[f, key, result] as const] };
     },
   });
 };
