@@ -12,9 +12,11 @@ import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
 
 /** The advice and follow-up commands to show with a run's result. */
-export interface RunAdvice
-  extends
-    Pick<RunTextOptions, "hint" | "explanation" | "next" | "hasOwnTiming"> {
+export interface RunAdvice extends
+  Pick<
+    RunTextOptions,
+    "hint" | "explanation" | "rebuild" | "next" | "hasOwnTiming"
+  > {
   /** The command that replays the run. It is shown in the HTML report. */
   readonly replay?: string;
   /** Whether a replay repeated the run. Set only if a replay was made. */
@@ -35,6 +37,7 @@ export function printRun(
   {
     hint,
     explanation,
+    rebuild,
     next,
     replay,
     reproduced,
@@ -68,6 +71,7 @@ export function printRun(
       explanation,
       isolation,
       report: formatOffer(offer),
+      rebuild,
       next,
       hasOwnTiming,
     }),

@@ -12,6 +12,10 @@ import { buildProgram } from "../build/build_program.ts";
 import { type WasiBuild } from "./languages.ts";
 import { type NodeFiles } from "./node_files.ts";
 
+/** Says how to rebuild the module of a stage, for which there is no shell command. */
+export const rebuildOfModule = (stage: string): string =>
+  `check stage ${stage} again`;
+
 /**
  * Builds a node whose native build has succeeded. The module is kept beside the
  * executable, so that the command that replays a failure can refer to it.

@@ -38,6 +38,8 @@ export interface RunTextOptions {
   readonly isolation?: IsolationTable;
   /** The path of the report, or the way to write it. */
   readonly report?: string;
+  /** How to rebuild the node before the next command. */
+  readonly rebuild?: string;
   /** The command to run next. */
   readonly next?: string;
   /** Whether the run was simulated without Maelstrom's timing. */
@@ -54,8 +56,16 @@ export const TIMING_ADVICE =
  */
 export function formatRun(
   result: TestResult,
-  { verbose, hint, explanation = [], isolation, report, next, hasOwnTiming }:
-    RunTextOptions,
+  {
+    verbose,
+    hint,
+    explanation = [],
+    isolation,
+    report,
+    rebuild,
+    next,
+    hasOwnTiming,
+  }: RunTextOptions,
 ): string {
   const { valid, storePath, asMaelstrom } = result;
   const isDetailed = verbose || valid === true;
@@ -65,6 +75,7 @@ export function formatRun(
     ...row("seed", result.seed),
     ...isDetailed || report === undefined ? row("results", folder) : [],
     ...row("report", report),
+    ...row("rebuild", rebuild),
     ...row("next", next),
     withUncaught(
       formatVerdictLine(

@@ -92,6 +92,8 @@ export interface AttemptOptions extends CheckSettings {
   readonly realTime: boolean;
   /** Whether a process gets as many runs as a TypeScript program. */
   readonly allSeeds: boolean;
+  /** Whether a pass that will be recorded is followed by a suggestion of `fuzz`. */
+  readonly suggestsFuzz?: boolean;
   /** The watcher that must not mistake the output of a build for a save. */
   readonly watcher?: SourceWatcher;
 }
@@ -117,6 +119,10 @@ export const isUndecided = ({ outcomes }: AttemptResult): boolean =>
   outcomes.strict?.status === "passed" &&
   outcomes["fly.io"]?.status === "not decided";
 
+/** Returns whether a check was too weak for its pass to be recorded. */
+const isWeakerCheck = ({ realTime, skippedRaces }: AttemptResult): boolean =>
+  Boolean(realTime || skippedRaces);
+
 /**
  * Checks a stage, saves the result, and prints what to do next. After a pass,
  * the next unsolved stage becomes the project's current stage. In `watch`, a
@@ -136,7 +142,10 @@ export async function attemptStage(
     );
   }
   project.current = stage.id;
-  const outcome = await buildAndCheck(project, selection, options);
+  const outcome = await buildAndCheck(project, selection, {
+    ...options,
+    suggestsFuzz: project.levelOf(stage.id) !== "strict",
+  });
   const code = conclude(project, stage, outcome, options);
   options.signal.throwIfAborted();
   if (!outcome.isShort || options.watcher === undefined) return code;
@@ -161,7 +170,7 @@ function conclude(
   const passed = hasPassed(outcome, options);
   if (outcome.flyIoFigures) saveFigures(project, stage, outcome.flyIoFigures);
   if (outcome.isUnchecked || isUndecided(outcome)) return 2;
-  const isWeaker = outcome.realTime || outcome.skippedRaces;
+  const isWeaker = isWeakerCheck(outcome);
   if (passed && isWeaker) {
     inform(
       "This check was weaker than the stage's, so the pass is not recorded.",
@@ -279,6 +288,11 @@ export async function buildAndCheck(
     const purpose =
       `This was a short check, with ${runs} of the stage's ${stage.seeds} runs. To find rarer bugs`;
     inform(`\n${formatSuggestions([[`${stage.id} --all-seeds`, purpose]])}`);
+  }
+  if (options.suggestsFuzz && level === "strict" && !isWeakerCheck(outcome)) {
+    const purpose =
+      "To search for bugs under other loads and on slower networks";
+    inform(`\n${formatSuggestions([[`fuzz ${stage.id}`, purpose]])}`);
   }
   if (level === undefined) {
     for (const note of relativePathNotes(project.root, args)) {

@@ -15,7 +15,7 @@ import {
   undecided,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
-import { buildModule } from "../../project/build_module.ts";
+import { buildModule, rebuildOfModule } from "../../project/build_module.ts";
 import { type NodeTarget } from "../../project/node_target.ts";
 import { type CheckSettings, SOURCE_CHANGED } from "./failed_run.ts";
 import { describeRacesWithoutBurst, RaceCheck } from "./race_check.ts";
@@ -63,9 +63,6 @@ const CANNOT_SIMULATE = undecided("The program could not be simulated");
 export const requestedLevel = ({ flyIoOnly }: CheckSettings): Level =>
   flyIoOnly ? "fly.io" : "strict";
 
-/** Says how to rebuild a WebAssembly module, which only a check builds. */
-const rebuildOfModule = ({ id }: Stage): string => `check stage ${id} again`;
-
 /** Checks the requested level. The strict check is followed by fly.io's test. */
 export async function checkLevels(
   stage: Stage,
@@ -91,7 +88,7 @@ export async function checkLevels(
       ...options,
       flyIoOnly: true,
       reported: decides ? undefined : result,
-      ...module !== undefined && { rebuild: rebuildOfModule(stage) },
+      ...module !== undefined && { rebuild: rebuildOfModule(stage.id) },
     });
   // Nothing that ends this test may lose the strict result.
   const { outcomes: flyIo, flyIoFigures } = await test.catch(
@@ -212,7 +209,7 @@ async function simulate(
   const module = buildModule(target, wasi);
   const result = await checkBySimulation(stage, module, false, {
     ...settings,
-    rebuild: rebuildOfModule(stage),
+    rebuild: rebuildOfModule(stage.id),
     beforeBenchmark: races && (() => races.finish(true)),
   });
   return { ...result, module };

@@ -14,11 +14,11 @@ import {
 import { isCompiled } from "@glomers/cluster/system";
 import { SeedPool } from "@glomers/search/pool";
 import { type CommandModule } from "@glomers/flags/command";
-import { warn } from "@glomers/terminal";
-import { ignoredFlagNotes } from "../../idle_flags.ts";
+import { inform, warn } from "@glomers/terminal";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { allWorkloadFlags, workloadHelp } from "../../run_command_flags.ts";
 import { prepareOutput } from "../../terminal/output.ts";
+import { stageProgram, withProgram } from "../exercises/stage_program.ts";
 import {
   checkFlags,
   chooseAvailableHost,
@@ -50,10 +50,18 @@ async function fuzzCommand(
   await loadCustomWorkload(args);
   const given = parseFuzzOptions(args);
   prepareOutput(given);
-  const host = await chooseAvailableHost(given.space.base);
+  const { selection, space } = given;
+  const node = selection && space.base.program === ""
+    ? await stageProgram(selection, signal)
+    : undefined;
+  const run = node ? withProgram(space.base, node) : space.base;
+  const host = await chooseAvailableHost(run);
+  const fields = hostFields(run, host);
   const base: SimulatedRun = {
-    ...given.space.base,
-    ...hostFields(given.space.base, host),
+    ...run,
+    ...fields,
+    // The check of a stage also switches Python's threads at locks.
+    ...selection && fields.host === "python" && { switchAtLocks: true },
   };
   checkFlags(base, host);
   const { exhaustive } = given;
@@ -66,21 +74,23 @@ async function fuzzCommand(
     );
   }
   const notes = [
-    ...ignoredFlagNotes(fuzzSyntax, args),
+    ...given.notes,
     ...idleOptionNotes(base, {
       files: host === "wasi",
       python: base.host === "python",
-      latency: !given.space.fixed.includes("latencyMs"),
+      latency: !space.fixed.includes("latencyMs"),
       kills: exhaustive !== undefined && exhaustive.bounds.kills > 0,
     }),
   ];
   for (const note of notes) warn(note);
-  using program = prepareProgram(given.space.base, host);
+  if (node) inform(`Fuzzing ${node.name}.`);
+  using program = prepareProgram(run, host);
   // A measured time would make the search depend on the machine's speed.
   const startsSlowly = host === "process" && !isCompiled(base.program);
   const context: SearchContext = {
-    options: { ...given, space: { ...given.space, base, startsSlowly } },
+    options: { ...given, space: { ...space, base, startsSlowly } },
     args,
+    rebuild: node?.rebuild,
     signal,
     openPool: (overrides) =>
       new SeedPool({

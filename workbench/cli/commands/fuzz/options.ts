@@ -16,19 +16,30 @@ import {
   searchSpaceFlags,
   searchSpaceOf,
 } from "@glomers/search/fuzz";
-import { Arguments, type Command } from "@glomers/flags/command";
+import {
+  Arguments,
+  type Command,
+  commandArgumentsOf,
+} from "@glomers/flags/command";
 import {
   executable,
   OPTION_ROWS,
   program,
+  runOptions,
+  type SimulatedRun,
+  STAGE_OPTIONS,
   withWorkload,
   workload,
 } from "@glomers/cluster/options";
+import { type Stage } from "@glomers/exercises";
 import { type Bounds } from "@glomers/cluster/faults";
 import { workloadSpecs } from "@glomers/cluster/workloads";
 import { shrinkFlags, type ShrinkLimits } from "@glomers/search/shrink-flags";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
+import { ignoredFlagNotes } from "../../idle_flags.ts";
+import { type SelectedStage, stageIds } from "../exercises/select_stage.ts";
+import { withStageFlags } from "../exercises/stage_arguments.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { runFlagGroups } from "../../run_flag_groups.ts";
@@ -45,6 +56,10 @@ export interface FuzzOptions
   readonly exhaustive:
     | { readonly bounds: Bounds; readonly warmUp: number }
     | undefined;
+  /** The stage. Without `--bin` or `--program`, the program in `space` is empty. */
+  readonly selection?: SelectedStage;
+  /** The notes about the flags that a stage supplies, or that have no effect. */
+  readonly notes: readonly string[];
 }
 
 const DEFAULT_DURATION = 60;
@@ -132,6 +147,9 @@ const RANDOM_ONLY_FLAGS = [
   ),
 ];
 
+/** The flags of a stage's load and latency, which the fuzzer chooses instead. */
+const CHOSEN_FLAGS = ["rate", "time-limit", "concurrency", "latency"];
+
 const modeFlag = {
   "exhaustive": toggle(
     "try every order of events for a few requests, instead of random runs",
@@ -164,10 +182,10 @@ const replacements: ReadonlyMap<string, string> = new Map([
 export const fuzzSyntax: Command = {
   name: "fuzz",
   synopsis:
-    "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] [-- NODE ARGUMENTS]",
+    "(STAGE | -w WORKLOAD (--bin FILE | --program FILE)) [FLAGS] [-- NODE ARGUMENTS]",
   examples: [
-    "-w broadcast --bin ./node --nemesis partition",
-    "-w lin-kv --program node.ts --nemesis kill --disk",
+    "3c --nemesis partition,pause",
+    "-w lin-kv --bin ./node --nemesis kill --disk",
   ],
   commonFlags: {
     "workload": "the workload; see `doc`",
@@ -183,29 +201,43 @@ export const fuzzSyntax: Command = {
     "Searches for a failing run under virtual time, and shrinks it. " +
     "State the faults that the node tolerates with `--nemesis` and the loss " +
     "flags. The fuzzer never exceeds them, and chooses the cluster size, load, " +
-    "latency and timing unless a flag fixes them.",
+    "latency and timing unless a flag fixes them. A stage supplies its workload, " +
+    "cluster, faults and checks, and your project's program or else our solution.",
   flags: {
-    "workload": { ...workload.workload, defaultText: "none" },
+    "workload": { ...workload.workload, defaultText: "the stage's" },
     ...executable,
     ...program,
     ...fuzzFlags,
     ...reportFlags,
   },
   hidden: jepsenFlags,
+  positionalNames: stageIds,
+  takesPositionals: true,
   takesNodeArguments: true,
   explainUnknownFlag: (name) => replacements.get(name),
 };
 
 /** @throws {UsageError} */
 export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
-  const given = new Arguments(args, withWorkload(fuzzSyntax, args));
+  const isExhaustive = commandArgumentsOf(args).includes("--exhaustive");
+  const { selection, words, notes } = withStageFlags(
+    args,
+    fuzzSyntax,
+    (stage) => claimsOf(stage, isExhaustive),
+    "put --bin or --program before a program, and put the node's arguments after a bare --",
+  );
+  const given = new Arguments(words, withWorkload(fuzzSyntax, words));
   if (!given.has("workload")) {
     const names = Object.keys(workloadSpecs).join(", ");
     throw new UsageError(
-      `-w is required: one of ${names}, or a file with a custom workload`,
+      `name a stage, such as 3c, or pass -w with one of ${names}, or with a file that has a custom workload`,
     );
   }
-  const space = searchSpaceOf(given, runOfProgram);
+  const hasProgram = given.has("bin") || given.has("program");
+  const space = searchSpaceOf(
+    given,
+    selection && !hasProgram ? runWithoutProgram : runOfProgram,
+  );
   const { duration, runs, ...limits } = given.values(limitFlags);
   const exhaustive = exhaustiveOptions(given, space);
   checkShardFlags(given);
@@ -217,7 +249,24 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
     maxRuns: runs ?? Infinity,
     ...limits,
     exhaustive,
+    selection,
+    notes: [...notes, ...ignoredFlagNotes(fuzzSyntax, words)],
   };
+}
+
+/** Returns the flags of a stage's workload, cluster, faults and checks. */
+function claimsOf({ claims }: Stage, isExhaustive: boolean): string {
+  const checks = OPTION_ROWS.filter(({ key }) => STAGE_OPTIONS[key] === true)
+    .map(({ name }) => `--${name}`);
+  const omitted = [...CHOSEN_FLAGS, ...isExhaustive ? RANDOM_ONLY_FLAGS : []];
+  return [...claims.split(/ (?=--)/), ...checks]
+    .filter((flag) => !omitted.includes(flag.slice(2).split(" ")[0]))
+    .join(" ");
+}
+
+function runWithoutProgram(given: Arguments): SimulatedRun {
+  const { host } = given.values(executable);
+  return { ...runOptions(given), host, program: "" };
 }
 
 /** @throws {UsageError} if a flag does not suit the kind of search */

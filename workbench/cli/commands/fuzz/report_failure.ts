@@ -64,6 +64,7 @@ export function storedFailure(
       hint,
       explanation,
       replay,
+      rebuild: context.rebuild,
       next: replay,
       reproduced,
       more,

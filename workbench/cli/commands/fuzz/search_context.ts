@@ -11,6 +11,8 @@ export interface SearchContext {
   readonly options: FuzzOptions;
   /** The command line, without the name of the command. */
   readonly args: readonly string[];
+  /** How to rebuild a project's node, because a replay does not. */
+  readonly rebuild?: string;
   readonly signal: AbortSignal;
   readonly openPool: (overrides?: Partial<SeedPoolOptions>) => SeedPool;
 }

@@ -22,6 +22,7 @@ import {
 import { type Sweep } from "@glomers/search/sweep";
 import { inform, warn } from "@glomers/terminal";
 import { Progress } from "@glomers/terminal/streams";
+import { type NamedProgram, withProgram } from "../exercises/stage_program.ts";
 import {
   checkFlags,
   chooseAvailableHost,
@@ -32,7 +33,7 @@ import { isLongRun } from "../simulate/options.ts";
 import { prepareProgram } from "../simulate/prepare_program.ts";
 import { type SweepOptions } from "./options.ts";
 import { ProgramPools } from "./program_pools.ts";
-import { type NamedProgram, programsOf } from "./programs.ts";
+import { programsOf } from "./programs.ts";
 
 interface HostedProgram extends NamedProgram {
   readonly host: Host;
@@ -105,12 +106,10 @@ function planOf(
   const notes = new Set<string>();
   const hasProcess = programs.some(({ host }) => host === "process");
   const cells = [...runs].flatMap(([setting, common]) =>
-    programs.map(({ name, program, host, invocation }) => {
+    programs.map((program) => {
+      const { name, host } = program;
       let run: SimulatedRun = {
-        ...common,
-        program,
-        args: [...invocation?.args ?? [], ...common.args],
-        env: invocation?.env?.concat(common.env ?? []) ?? common.env,
+        ...withProgram(common, program),
         journalHash: undefined,
       };
       if (run.host !== undefined && host !== "process" && hasProcess) {

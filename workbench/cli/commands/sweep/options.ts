@@ -26,14 +26,11 @@ import { simulatedFlyIoFlags } from "@glomers/search/exercises";
 import { jobsFlags } from "@glomers/search/pool";
 import { type Axis, type Setting, settingsOf } from "@glomers/search/sweep";
 import { ignoredFlagNotes } from "../../idle_flags.ts";
-import { allWorkloadFlags, jepsenFlags } from "../../run_command_flags.ts";
+import { jepsenFlags } from "../../run_command_flags.ts";
 import { runFlagGroups } from "../../run_flag_groups.ts";
 import { outputFlags } from "../../terminal/output.ts";
-import {
-  type SelectedStage,
-  stageIds,
-  stageNamed,
-} from "../exercises/select_stage.ts";
+import { type SelectedStage, stageIds } from "../exercises/select_stage.ts";
+import { withStageFlags } from "../exercises/stage_arguments.ts";
 import { simulationFlags } from "../simulate/options.ts";
 import {
   type VariedFlag,
@@ -119,7 +116,7 @@ export const sweepSyntax: Command = {
   takesNodeArguments: true,
 };
 
-export type GivenProgram = Pick<SimulatedRun, "program" | "isExecutable">;
+type GivenProgram = Pick<SimulatedRun, "program" | "isExecutable">;
 
 export interface SweepOptions extends Values<typeof sweepFlags> {
   readonly args: readonly string[];
@@ -134,23 +131,15 @@ export interface SweepOptions extends Values<typeof sweepFlags> {
 
 /** @throws {UsageError} if any run of the grid would be refused */
 export function parseSweepOptions(args: readonly string[]): SweepOptions {
-  const selection = stageIn(args);
-  const stage = selection?.stage;
-  const preset = stage && (simulatedFlyIoFlags(stage) ?? stage.benchmark.flags);
-  // The user's flags come last, so they override those of the stage.
-  const words = [
-    ...preset?.split(" ") ?? [],
-    "--seed",
-    SEED,
-    "--timing",
-    TIMING,
-    ...args,
-  ];
+  const { selection, ...staged } = withStageFlags(
+    args,
+    sweepSyntax,
+    (stage) => simulatedFlyIoFlags(stage) ?? stage.benchmark.flags,
+    "put --bin or --program before each program, and write the values of --vary without spaces",
+  );
+  const words = ["--seed", SEED, "--timing", TIMING, ...staged.words];
   const syntax = withWorkload(sweepSyntax, words);
   const given = new Arguments(words, syntax);
-  if (stage && new Set(given.textsOf("workload")).size > 1) {
-    throw new UsageError(`stage ${stage.id} has its own workload; remove -w`);
-  }
   const values = given.values(sweepFlags);
   const programs = given.occurrences
     .filter(([key]) => key === "bin" || key === "program")
@@ -158,7 +147,7 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
       program,
       isExecutable: key === "bin" || undefined,
     }));
-  if (!stage && (programs.length === 0 || workloadIn(args) === undefined)) {
+  if (!selection && (programs.length === 0 || workloadIn(args) === undefined)) {
     throw new UsageError(
       "name a stage, such as 3e, or pass -w and at least one --bin or --program",
     );
@@ -184,7 +173,7 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
     (typed.has(name) || varied.some(({ key }) => key === name))
   );
   const notes = [
-    ...stage ? [`Stage ${stage.id} supplies these defaults: ${preset}`] : [],
+    ...staged.notes,
     ...ignoredFlagNotes(sweepSyntax, words, [
       ["journal-hash", "it applies to the replay of one run"],
       ["as-maelstrom", "pass it to the replay of a run"],
@@ -192,24 +181,6 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
     ...notesOnVaried(varied, typed, [...runs.values()]),
   ];
   return { ...values, args, selection, programs, runs, changedFlags, notes };
-}
-
-/** Finds the stage before its workload, and thus its flags, are known. */
-function stageIn(args: readonly string[]): SelectedStage | undefined {
-  const hidden = {
-    ...jepsenFlags,
-    ...allWorkloadFlags,
-    ...workloadOf(args)?.flags,
-  };
-  const { words } = new Arguments(args, { ...sweepSyntax, hidden });
-  const stray = words.find((word, index) =>
-    index > 0 || !/^\d[a-z]*$/i.test(word)
-  );
-  if (stray === undefined) return words.map(stageNamed).at(0);
-  throw new UsageError(
-    `unexpected argument "${stray}"; name at most one stage, put --bin or ` +
-      "--program before each program, and write the values of --vary without spaces",
-  );
 }
 
 function checkSize(

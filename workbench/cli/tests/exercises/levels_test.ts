@@ -33,7 +33,9 @@ Deno.test(
       assert.match(text.trimEnd(), /\nStage 1 passed.*\n.* task 2$/);
       assert.match(text, /^fly\.io's test: passed\.$/m);
       assert.equal(learner.project.levelOf("1"), level);
+      assert.equal(/ fuzz 1$/m.test(text), level === "strict", text);
     }
+    assert.doesNotMatch(await expectExit(learner, "1", 0), / fuzz 1$/m);
   },
 );
 
@@ -252,5 +254,16 @@ Deno.test(
       "isBroken = true; }); node.after(1, () => { throw new Error('early');";
     learner.write("echo.ts", echoThatLater(twoBugs));
     assert.equal(await replaysOf(), 2);
+  },
+);
+
+Deno.test(
+  "levels: a starter that lacks several handlers is explained once",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    const text = await expectExit(learner, "5b --shrink-runs 0", 1);
+    assert.equal(text.match(/^replay /gm)?.length, 1, text);
+    assert.match(text, /^fly\.io's test: failed/m);
   },
 );

@@ -292,7 +292,7 @@ Deno.test("fuzz: invalid command lines are rejected", async () => {
     );
   assert.throws(
     () => parseFuzzOptions(["--program", "echo.ts"]),
-    /-w is required/,
+    /name a stage, such as 3c, or pass -w/,
   );
   await assertSnapshot(
     import.meta.url,
