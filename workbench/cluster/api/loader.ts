@@ -6,7 +6,10 @@
  */
 export { type Breakpoints } from "../hosts/typescript/loader/breakpoints.ts";
 export { loadProgram } from "../hosts/typescript/loader/load_program.ts";
-export { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
+export {
+  type InstrumentedProgram,
+  type LoadedProgram,
+} from "../hosts/typescript/loader/loaded_program.ts";
 export { LoopFinder } from "../hosts/typescript/loader/loop_finder.ts";
 export {
   type ModuleFunction,

@@ -65,4 +65,4 @@ export {
   MAX_CALM_SHARE,
   type QueueSummary,
 } from "../run/overload/queues.ts";
-export { type NodeWait } from "../hosts/cluster.ts";
+export { describeWaits, type NodeWait, rankWaits } from "../hosts/waits.ts";

@@ -14,7 +14,7 @@ import {
   type GrudgeKind,
   Network,
 } from "../network/network.ts";
-import { type NodeAction, type NodeHost, type Wait } from "./node_host.ts";
+import { type NodeAction, type NodeHost } from "./node_host.ts";
 import { RunError } from "@glomers/common";
 import {
   type MalformedReply,
@@ -24,6 +24,7 @@ import {
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
 import { type Service } from "../network/services.ts";
+import { countWaits, type NodeWait } from "./waits.ts";
 
 /** How long a node has to answer `init`, in ms. */
 const INIT_TIMEOUT = 10_000;
@@ -32,12 +33,6 @@ const INIT_TIMEOUT = 10_000;
 interface KillLimit {
   onFailure(node: string): void;
   killable(ids: readonly string[]): readonly string[];
-}
-
-/** The waits of a node that have equal stacks. */
-export interface NodeWait extends Wait {
-  readonly node: string;
-  readonly count: number;
 }
 
 export class Cluster {
@@ -342,9 +337,7 @@ export class Cluster {
       [...this.hosts].map(async ([node, host]) => {
         const waits = findsWaits ? await host.findWaits?.() : undefined;
         await host.stop();
-        const equals = Map.groupBy(waits ?? [], (wait) => JSON.stringify(wait));
-        return [...equals.values()]
-          .map((group) => ({ ...group[0], node, count: group.length }));
+        return countWaits(node, waits ?? []);
       }),
     );
     return found.flat();

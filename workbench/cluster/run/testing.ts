@@ -30,13 +30,15 @@ import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { reportsAssertion } from "../hosts/output/assertions.ts";
 import { withoutSituations } from "../hosts/output/situations.ts";
 import { SimulatedNode } from "../hosts/typescript/simulated_node.ts";
+import { AwaitRecorder } from "../hosts/typescript/await_recorder.ts";
+import { countWaits, describeWaits } from "../hosts/waits.ts";
 import { Invariants } from "../state/invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/common";
 import {
   NodeScope,
   outsideScopes,
 } from "../hosts/typescript/globals/node_scope.ts";
-import { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
+import { type InstrumentedProgram } from "../hosts/typescript/loader/loaded_program.ts";
 
 export type { NetworkOptions } from "../network/network.ts";
 export type { FileSystem, FileSystemOptions } from "../disk/file_systems.ts";
@@ -177,9 +179,12 @@ export class TestCluster {
    */
   constructor(program: Program, options?: TestClusterOptions);
   /** @internal Creates a cluster from a function or a compiled file. */
-  constructor(program: Program | LoadedProgram, options?: TestClusterOptions);
   constructor(
-    program: Program | LoadedProgram,
+    program: Program | InstrumentedProgram,
+    options?: TestClusterOptions,
+  );
+  constructor(
+    program: Program | InstrumentedProgram,
     options: TestClusterOptions = {},
   ) {
     const {
@@ -226,11 +231,13 @@ export class TestCluster {
         throw new Error(`at ${at} ms: ${text}`, { cause: violation });
       }
     };
-    this.#nodes = new Map(this.ids.map((id) => [
-      id,
-      new SimulatedNode(this.#scheduler, {
+    const files = typeof program === "function" ? undefined : program.files;
+    this.#nodes = new Map(this.ids.map((id) => {
+      const awaits = new AwaitRecorder(() => this.now(), files);
+      const node = new SimulatedNode(this.#scheduler, {
         id,
         program,
+        awaits,
         args,
         disk,
         observer: invariants.observe(id),
@@ -245,8 +252,9 @@ export class TestCluster {
             failed(`${id} logged: ${text}`);
           }
         },
-      }, events),
-    ]));
+      }, awaits.watch(events));
+      return [id, node];
+    }));
     for (const [id, node] of this.#nodes) {
       this.#connect(id, (packet) => node.deliver(packet));
     }
@@ -376,7 +384,8 @@ export class TestCluster {
    * Sends a request from a client, and advances time until the reply arrives.
    *
    * @throws {RpcError} with the reply's code if the reply is an error, with
-   * {@linkcode ErrorCode.timeout} if no reply arrives within 5 s, or with
+   * {@linkcode ErrorCode.timeout} and the lines at which the node waits if no
+   * reply arrives within 5 s, or with
    * {@linkcode ErrorCode.crash} if the reply does not have the shape that the
    * request's type declares
    *
@@ -410,7 +419,9 @@ export class TestCluster {
     const reply = await this.request(dest, request).first();
     if (reply === undefined) {
       const text = `${dest} did not reply to ${type} within 5 s`;
-      throw new RpcError(ErrorCode.timeout, text);
+      const waits = countWaits(dest, this.#nodes.get(dest)?.findWaits() ?? []);
+      const lines = [text, ...describeWaits(waits, dest)];
+      throw new RpcError(ErrorCode.timeout, lines.join("\n"));
     }
     if (reply.type === "error") {
       throw new RpcError(Number(reply.code), `${reply.text}`);

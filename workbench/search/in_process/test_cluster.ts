@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { LoadedProgram } from "@glomers/cluster/loader";
+import type { InstrumentedProgram } from "@glomers/cluster/loader";
 import { didYouMean } from "@glomers/flags";
 import type { Program } from "@glomers/maelstrom";
 import { installTestGlobals } from "@glomers/cluster/test-globals";
@@ -67,8 +67,11 @@ export class TestCluster extends PortableCluster {
    */
   constructor(program: Program, options?: TestClusterOptions);
   /** @internal Creates a cluster from a compiled file. */
-  constructor(program: LoadedProgram, options?: TestClusterOptions);
-  constructor(program: Program | LoadedProgram, options?: TestClusterOptions) {
+  constructor(program: InstrumentedProgram, options?: TestClusterOptions);
+  constructor(
+    program: Program | InstrumentedProgram,
+    options?: TestClusterOptions,
+  ) {
     if (isUrl(program) || typeof program === "string") {
       throw new TypeError(
         "To run a file, use `await TestCluster.load(url, options)`",
@@ -97,6 +100,7 @@ export class TestCluster extends PortableCluster {
     options?: TestClusterOptions,
   ): Promise<TestCluster> {
     const { loadFile } = await import("./load_file.ts");
-    return new this(await loadFile(pathOfProgram(file)), options);
+    const program = await loadFile(pathOfProgram(file));
+    return new this(await program.withAwaits(), options);
   }
 }

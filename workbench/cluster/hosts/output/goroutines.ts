@@ -32,16 +32,20 @@ const LIBRARY =
 /** Matches other dependencies, and the file that the check for races adds. */
 const FOREIGN_FILE = /@v\d|\/vendor\/|\bglomers_pauses\.go$/;
 
+/** Matches what the name of a closure adds to that of the function around it. */
+const CLOSURE = /\.func\d+$/;
+
 function framesIn(text: string, isStart: boolean = false): Frame[] {
   return [...text.matchAll(FRAME)]
     .filter(([, createdBy]) => (createdBy !== undefined) === isStart)
     .map(([, , name, file, line]) => ({ name, file, line: Number(line) }));
 }
 
+const isOwn = ({ name, file }: Frame): boolean =>
+  !LIBRARY.test(name) && !FOREIGN_FILE.test(file);
+
 const ownLocations = (frames: readonly Frame[]): SourceLocation[] =>
-  frames.filter(({ name, file }) =>
-    !LIBRARY.test(name) && !FOREIGN_FILE.test(file)
-  ).map(({ file, line }) => ({ file, line }));
+  frames.filter(isOwn).map(({ file, line }) => ({ file, line }));
 
 /** Returns the innermost line of the node's own code in the trace of a panic. */
 export const panicLocation = (trace: string): SourceLocation | undefined =>
@@ -53,12 +57,22 @@ const calls = ({ frames }: Goroutine, pattern: RegExp): boolean =>
 function reasonOf(goroutine: Goroutine): string {
   const { state } = goroutine;
   if (calls(goroutine, /\.SyncRPC$/)) return "a reply";
-  if (calls(goroutine, /^sync\.\(\*WaitGroup\)/)) return "a WaitGroup";
+  if (calls(goroutine, /^sync\.\(\*WaitGroup\)\.Wait$/)) return "a WaitGroup";
   if (calls(goroutine, /^sync\.\(\*Cond\)/)) return "a condition";
   if (calls(goroutine, /^sync\.\(\*(?:RW)?Mutex\)/)) return "a lock";
   if (state.startsWith("chan send")) return "a receiver on a channel";
   if (/^chan|^select/.test(state)) return "a channel";
   return state === "sleep" ? "a sleep to end" : "its turn to run";
+}
+
+/**
+ * Returns the place in the node's code that started a goroutine. If a library did
+ * so on its behalf, as `WaitGroup.Go` does, that is the place of the closure.
+ */
+function originOf({ start, frames }: Goroutine): Frame | undefined {
+  if (start === undefined || isOwn(start)) return start;
+  const entry = frames.findLast(isOwn);
+  return entry && { ...entry, name: entry.name.replace(CLOSURE, "") };
 }
 
 /** Lists the goroutines that hold up a request. */
@@ -72,19 +86,24 @@ export function waitingGoroutines(dump: string): Wait[] {
     calls(each, /^os\.\(\*File\)\.Read$/)
   );
   // The loop that reads stdin starts the handlers, after the line of its read.
-  const isHandler = ({ start }: Goroutine): boolean =>
-    start !== undefined && (
-      /^github\.com\/jepsen-io/.test(start.name) ||
+  const isHandler = (goroutine: Goroutine): boolean => {
+    const origin = originOf(goroutine);
+    return /^github\.com\/jepsen-io/.test(goroutine.start?.name ?? "") ||
       (reader?.frames ?? []).some(({ name, line }) =>
-        name === start.name && line < start.line
-      )
-    );
+        name === origin?.name && line < origin.line
+      );
+  };
   return goroutines.flatMap((goroutine) => {
     const waitsFor = reasonOf(goroutine);
     const frames = ownLocations(goroutine.frames);
+    // The function of a timer should return, and only `main` waits for a group
+    // of goroutines that never end.
+    const shouldEnd = goroutine.start?.name === "time.goFunc" ||
+      waitsFor === "a WaitGroup" && goroutine.id > 1;
     // An idle loop sleeps or receives. But if nothing reads stdin, it may be stuck.
     const mayBeIdle = waitsFor === "a sleep to end" ||
-      reader !== undefined && !/lock|receiver|reply/.test(waitsFor);
+      reader !== undefined && !shouldEnd &&
+        !/lock|receiver|reply/.test(waitsFor);
     const isBackground = !isHandler(goroutine) &&
       (reader !== undefined || goroutine.id > 1);
     const isLeftOut = goroutine === reader || frames.length === 0 ||

@@ -84,7 +84,7 @@ export function frameLocation(frame: string): SourceLocation | undefined {
 export const isFrame = (line: string): boolean => FRAME.test(line);
 
 /** Returns the innermost JavaScript frame in the node's own code. */
-function ownScriptLocation(
+export function ownScriptLocation(
   frames: readonly string[],
 ): SourceLocation | undefined {
   return locationsIn(frames, SCRIPT_LOCATION)

@@ -1,6 +1,6 @@
 /**
- * Follows the handlers of one node through their `await`s, in the replay of a
- * failed run. Timers and background loops belong to no request, and are left out.
+ * Follows the handlers and timers of one node through their `await`s, in the
+ * replay of a failed run or in a `TestCluster`.
  *
  * @module
  */
@@ -10,6 +10,9 @@ import { isClient } from "@glomers/checkers/history";
 import { type NodeEvents, type Wait } from "../node_host.ts";
 import { type AwaitSite, type Registrations } from "./loader/loaded_program.ts";
 import { HandlerLocations } from "./variables/handler_locations.ts";
+
+/** The time after which work that belongs to no request may be stuck, in ms. */
+const LONG_WAIT = 1000;
 
 /** One call of an async function. */
 interface Call {
@@ -36,15 +39,29 @@ function stackOf(calls: readonly Call[] = []): AwaitSite[] {
   return site === undefined ? [] : [...stackOf(inner), site];
 }
 
+const waitAt = (stack: readonly AwaitSite[]): Wait => ({
+  waitsFor: stack[0].waitsFor,
+  frames: stack.map(({ location }) => location),
+});
+
+/** Checks whether a stack sleeps, or is that of a loop that waits for work. */
+const isIdle = (stack: readonly AwaitSite[]): boolean =>
+  stack[0].waitsFor === "a sleep to end" ||
+  stack[0].waitsFor === "a promise" && stack.some(({ mayBeIdle }) => mayBeIdle);
+
 export class AwaitRecorder {
   readonly #locations: HandlerLocations;
   /** The unanswered requests, by sender and message ID. */
   readonly #requests = new Map<string, OpenRequest>();
+  /** The suspended calls, with the time at which each reached its `await`. */
+  readonly #suspended = new Map<Call, number>();
   #current: Evaluation | undefined;
 
+  /** @param files the program's own modules, unless it is a function */
   constructor(
-    files: ReadonlyMap<string, Registrations>,
-    mapPaths: (trace: string) => string,
+    private readonly now: () => number,
+    files: ReadonlyMap<string, Registrations> | undefined,
+    mapPaths: (trace: string) => string = (trace) => trace,
   ) {
     this.#locations = new HandlerLocations(files, mapPaths);
   }
@@ -52,14 +69,17 @@ export class AwaitRecorder {
   /** Begins to follow a new incarnation. */
   observe(node: Node): void {
     this.#requests.clear();
+    this.#suspended.clear();
     this.#locations.observe(node);
   }
 
   /** Returns events that also show this recorder the node's replies. */
   watch(events: NodeEvents): NodeEvents {
     const sent: NodeEvents["sent"] = (src, dest, body, text = "{}") => {
-      const { in_reply_to }: Body = body ?? JSON.parse(text);
-      this.#requests.delete(`${dest} ${in_reply_to}`);
+      if (this.#requests.size > 0) {
+        const { in_reply_to }: Body = body ?? JSON.parse(text);
+        this.#requests.delete(`${dest} ${in_reply_to}`);
+      }
       events.sent(src, dest, body, text);
     };
     return { ...events, sent, sentCopy: undefined };
@@ -87,21 +107,43 @@ export class AwaitRecorder {
     this.#current?.calls.push(call);
     if (value instanceof Promise) {
       Object.assign(call, { site, inner: of.calls });
-      const resume = (): void => call.site = call.inner = undefined;
+      this.#suspended.set(call, this.now());
+      const resume = (): void => {
+        call.site = call.inner = undefined;
+        this.#suspended.delete(call);
+      };
       value.then(resume, resume);
     }
     return value;
   }
 
   get waits(): Wait[] {
+    return [...this.#requestWaits(), ...this.#backgroundWaits()];
+  }
+
+  #requestWaits(): Wait[] {
     return [...this.#requests.values()].flatMap(
       ({ calls, handler }): Wait[] => {
         // The handler itself is the last call that reaches an `await`.
         const stack = stackOf(calls.slice(-1));
         if (stack.length === 0) return handler ? [{ frames: [handler] }] : [];
-        const frames = stack.map(({ location }) => location);
-        return [{ waitsFor: stack[0].waitsFor, frames }];
+        return [waitAt(stack)];
       },
     );
+  }
+
+  /** Lists the long waits of timers, and of handlers that owe no reply. */
+  #backgroundWaits(): Wait[] {
+    const awaited = new Set([
+      ...[...this.#requests.values()].flatMap(({ calls }) => calls.slice(-1)),
+      ...[...this.#suspended.keys()].flatMap(({ inner = [] }) => inner),
+    ]);
+    return [...this.#suspended]
+      .filter(([call, since]) =>
+        !awaited.has(call) && since + LONG_WAIT <= this.now()
+      )
+      .map(([call]) => stackOf([call]))
+      .filter((stack) => !isIdle(stack))
+      .map((stack) => ({ ...waitAt(stack), isBackground: true }));
   }
 }

@@ -82,7 +82,11 @@ export async function typeScriptLauncher(
     host(id, runEvents) {
       const { options, events } = connectNode(world, id, runEvents);
       const awaits = followed &&
-        new AwaitRecorder(followed.files, world.mapPaths);
+        new AwaitRecorder(
+          () => scheduler.now(),
+          followed.files,
+          world.mapPaths,
+        );
       return new SimulatedNode(scheduler, {
         ...options,
         args: nodeArguments(run),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { needs } from "@glomers/test-support";
 import process from "node:process";
 import { promisify } from "node:util";
-import { type Program } from "@glomers/maelstrom";
+import { type Program, workloads } from "@glomers/maelstrom";
 import { TestCluster } from "../../api/testing.ts";
 import { LOCAL_SET, programFile } from "./programs.ts";
 
@@ -139,4 +139,33 @@ Deno.test("TestCluster: nodeCount is accepted, and an unknown option is named", 
     console.warn = warn;
   }
   assert.match(warnings.join("\n"), /^.* pLos\b.*pLoss.*$/);
+});
+
+Deno.test("TestCluster: a timeout names the await of a file, unless the node is only paused", async () => {
+  using file = programFile(`export default (node) => node.serve("echo", {
+    async echo({ echo }) {
+      if (echo === "hang") await new Promise(() => {});
+      return { type: "echo_ok", echo };
+    },
+  });`);
+  const cluster = await TestCluster.load(file.url, { nodes: 2 });
+  const call = (id: string, echo: string) =>
+    cluster.call(id, workloads.echo.echo({ echo }));
+  await assert.rejects(call("n0", "hang"), /a promise at node\.ts:3\.$/);
+  await call("n1", "answer");
+  cluster.pause("n1");
+  await assert.rejects(call("n1", "answer"), /within 5 s$/);
+});
+
+Deno.test("TestCluster: a timeout names the handler of a function", async () => {
+  const { echo } = workloads.echo;
+  let line = "";
+  const cluster = new TestCluster((node) => {
+    node.on(echo, () => new Promise(() => {}));
+    line = /_test\.ts:(\d+)/.exec(`${new Error().stack}`)?.[1] ?? "";
+  });
+  await assert.rejects(
+    cluster.call("n0", echo({ echo: 1 })),
+    new RegExp(`the handler at test_cluster_test.ts:${Number(line) - 1} `),
+  );
 });

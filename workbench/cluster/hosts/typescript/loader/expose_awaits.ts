@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Function, type Program } from "acorn";
+import { type AnyNode, type Function, type Program } from "acorn";
 import { ancestor as walk } from "acorn-walk";
 import { type AwaitSite } from "./loaded_program.ts";
 import { lineOf } from "./parse_module.ts";
@@ -15,6 +15,20 @@ const CALL = "$glomersCall";
 
 const SLEEP = /\b(?:sleep|setTimeout)\(/;
 const REPLY = /\.(?:rpc|retry|timestamp|read|readOr|write|cas|update)\(/;
+
+/**
+ * Checks whether a statement is a loop that may run until the node stops, and is
+ * not a timer. A timer's loop is paced by a sleep, so its other waits should end.
+ */
+function isWorkerLoop(node: AnyNode, code: string): boolean {
+  const isOpenEnded = node.type === "WhileStatement" ||
+    node.type === "DoWhileStatement" ||
+    node.type === "ForStatement" && !node.test;
+  if (!isOpenEnded) return false;
+  const [first] = node.body.type === "BlockStatement" ? node.body.body : [];
+  return first?.type !== "ExpressionStatement" ||
+    !SLEEP.test(code.slice(first.start, first.end));
+}
 
 /** @param probe an expression whose value is the probe */
 export function exposeAwaits(
@@ -35,6 +49,8 @@ export function exposeAwaits(
           : SLEEP.test(code)
           ? "a sleep to end"
           : "a promise",
+        mayBeIdle: ancestors.slice(ancestors.indexOf(owner))
+          .some((each) => isWorkerLoop(each as AnyNode, edits.code)),
       };
       const call = (owner as Function).expression ? "{}" : CALL;
       edits.insert(

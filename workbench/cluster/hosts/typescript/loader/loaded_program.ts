@@ -83,6 +83,8 @@ export interface AwaitSite {
   readonly location: SourceLocation;
   /** What its expression appears to wait for, such as "a reply". */
   readonly waitsFor: string;
+  /** Whether it is in a loop that may wait there for more work. */
+  readonly mayBeIdle: boolean;
 }
 
 /** The object that code with exposed variables calls. */

@@ -7,7 +7,7 @@
 import { type Body, type Node, workloads } from "@glomers/maelstrom";
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type Registrations } from "../loader/loaded_program.ts";
-import { frameLocation } from "../../output/stack_traces.ts";
+import { frameLocation, ownScriptLocation } from "../../output/stack_traces.ts";
 
 /** The number of frames that reach from the simulator to the program. */
 const STACK_DEPTH = 24;
@@ -20,11 +20,11 @@ export class HandlerLocations {
   readonly #requests = new Map<number, SourceLocation | undefined>();
 
   /**
-   * @param files the program's own modules
+   * @param files the program's own modules, unless it is a function
    * @param mapPaths rewrites a stack trace so that it names those modules
    */
   constructor(
-    private readonly files: ReadonlyMap<string, Registrations>,
+    private readonly files: ReadonlyMap<string, Registrations> | undefined,
     private readonly mapPaths: (trace: string) => string,
   ) {}
 
@@ -34,8 +34,16 @@ export class HandlerLocations {
     Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
     const { stack } = new Error();
     Reflect.set(Error, "stackTraceLimit", limit);
+    const frames = this.mapPaths(`${stack}`).split("\n");
+    if (this.files === undefined) {
+      // The innermost frames are those of this module.
+      const file = frames.map(frameLocation).find(Boolean)?.file;
+      return ownScriptLocation(
+        frames.filter((frame) => frameLocation(frame)?.file !== file),
+      );
+    }
     let location: SourceLocation | undefined;
-    for (const frame of this.mapPaths(`${stack}`).split("\n")) {
+    for (const frame of frames) {
       const file = this.files.keys().find((file) =>
         frame.includes(`${file}:`) &&
         /(?:^|[ (@])$/.test(frame.slice(0, frame.lastIndexOf(`${file}:`)))
@@ -77,7 +85,7 @@ export class HandlerLocations {
     const call = this.caller();
     for (const type of types) {
       const line = call &&
-        this.files.get(call.file)?.handlerLines.get(`${call.line} ${type}`);
+        this.files?.get(call.file)?.handlerLines.get(`${call.line} ${type}`);
       this.#handlers.set(type, call && { ...call, line: line ?? call.line });
     }
   }
