@@ -4,7 +4,7 @@ import { type Finding, formatFindings } from "@glomers/checkers/findings";
 import { type Program } from "@glomers/maelstrom";
 import { type RunDocument } from "@glomers/analysis";
 import { parseSimulateOptions } from "@glomers/cli/commands";
-import { type JournalEvent } from "@glomers/cluster";
+import { type JournalEvent, type NodeWait } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { simulate } from "@glomers/cluster/run";
 import { LiveDocument } from "@glomers/store/document";
@@ -28,11 +28,13 @@ export interface Diagnosed {
  * Simulates a program and returns its verified diagnosis.
  *
  * @param flags the flags of `simulate`, without `--program`
+ * @param waits the waits that a host would have found
  */
 export async function diagnosed(
   program: Program,
   flags: string,
   faults?: readonly FaultStep[],
+  waits?: readonly NodeWait[],
 ): Promise<Diagnosed> {
   const options = {
     ...parseSimulateOptions(["--program", "-", ...flags.split(" ")]),
@@ -46,7 +48,7 @@ export async function diagnosed(
       document.onMessage(event);
     },
   });
-  const run = document.finish(options, result);
+  const run = document.finish(options, { ...result, waits });
   const problemsOf = (findings: readonly Finding[]): Problem[] =>
     verifyFindings(findings, result.history, events);
   // The checkers' own statements are verified by the checkers' tests.

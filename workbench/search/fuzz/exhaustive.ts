@@ -83,7 +83,7 @@ export class ExhaustiveSearch {
   /** The shortest failing schedule so far. */
   failure: FailingRun | undefined;
   /** The first verdict that was neither valid nor invalid. */
-  firstUnknown: Verdict | undefined;
+  firstUnknown: FailingRun | undefined;
   readonly #operations: Exploration["operations"];
 
   constructor(private readonly options: ExhaustiveOptions) {
@@ -166,7 +166,9 @@ export class ExhaustiveSearch {
       level.schedules++;
       if (ending === "truncated") level.truncated++;
       if (verdict.valid === true) level.valid++;
-      if (verdict.valid === "unknown") this.firstUnknown ??= verdict;
+      if (verdict.valid === "unknown") {
+        this.firstUnknown ??= { run: { ...run, schedule }, verdict };
+      }
     }
     return branches.map(({ depth, sleeping }) => ({
       prefix: schedule.slice(0, depth),

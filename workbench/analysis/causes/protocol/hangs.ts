@@ -8,22 +8,17 @@ import {
   type Draft,
   type Finding,
   isHang,
-  type SourceLocation,
   traitsOf,
 } from "@glomers/checkers/findings";
 import { isClient } from "@glomers/checkers/history";
-import { type NodeWait } from "@glomers/cluster";
-import { countOf } from "@glomers/common";
-import { type RunDocument } from "../../run/document.ts";
+import { describeWaits, type NodeWait, rankWaits } from "@glomers/cluster";
 import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { operationsOf } from "../steps.ts";
 import { type FailedRequest } from "./failures.ts";
 import { isRequest, type Traffic } from "./traffic.ts";
 
-const MAX_PLACES = 5;
-const MAX_CALLERS = 3;
-
-const list = new Intl.ListFormat("en-GB");
+/** The time after which a peer's request is no longer in progress, in ms. */
+const OVERDUE = 1000;
 
 /** The last requests to a node, none of which it has answered. */
 export interface Silence {
@@ -96,75 +91,66 @@ export function isHiddenBySilence(
       );
 }
 
-const placeOf = ({ file, line }: SourceLocation): string =>
-  `${file.split(/[\\/]/).at(-1)}:${line}`;
-
-function describeWaits(waits: readonly NodeWait[]): string {
-  const [{ waitsFor, frames }] = waits;
-  const [place, ...callers] = [...new Set(frames.map(placeOf))];
-  const nodes = list.format(waits.map(({ node }) => node).sort());
-  const count = waits.reduce((sum, { count }) => sum + count, 0);
-  if (waitsFor === undefined) {
-    return `On ${nodes}, the handler at ${place} left ${
-      countOf(count, "request")
-    } without a reply.`;
-  }
-  const calls = callers.slice(0, MAX_CALLERS).join(", from ");
-  return `${nodes} ${waits.length > 1 ? "wait" : "waits"} for ${waitsFor} at ` +
-    place + (calls && `, called from ${calls}`) +
-    (count > 1 ? ` (${count} times).` : ".");
+/**
+ * Returns the waits that may explain a missing reply. Every node is in the middle
+ * of some work when a run ends, so a handler counts only if its node owes a reply,
+ * and background work only if its node has stopped answering.
+ */
+function suspectWaits(traffic: Traffic): NodeWait[] {
+  const { run: { waits = [], operations }, journal } = traffic;
+  if (!journal.isComplete) return [...waits];
+  const end = operations.reduce((last, { end = 0 }) => Math.max(last, end), 0);
+  return [...Map.groupBy(waits, ({ node }) => node)].flatMap(([node, own]) => {
+    const due = traffic.deliveriesTo(node).filter(isRequest)
+      .filter(({ from, ended }) => isClient(from) || ended + OVERDUE <= end);
+    const isOwed = (request: JournalMessage) => journal.isUnanswered(request);
+    const lastOfType = new Map(due.map((request) => [request.type, request]));
+    if ([...lastOfType.values()].some(isOwed)) return own;
+    return due.some(isOwed) ? own.filter((wait) => !wait.isBackground) : [];
+  });
 }
 
-/** Returns the waits with equal stacks, beginning with those of a node. */
-function placesOf(
-  { waits = [] }: RunDocument,
-  first: string | undefined,
-): NodeWait[][] {
-  // Whoever holds a lock is the cause, and a handler that sleeps is still working.
-  const rank = ({ node, waitsFor = "", isBackground }: NodeWait): number =>
-    (isBackground ? 8 : 0) + (waitsFor.includes("sleep") ? 4 : 0) +
-    (node === first ? 0 : 2) + (waitsFor.includes("lock") ? 1 : 0);
-  const places = Map.groupBy(
-    waits.toSorted((a, b) =>
-      rank(a) - rank(b) || b.frames.length - a.frames.length
-    ),
-    ({ waitsFor, frames }) => JSON.stringify([waitsFor, frames]),
-  );
-  return [...places.values()];
-}
+/** The parts of a finding or a bug that show which node it is about. */
+type Outline = Pick<Draft, "type" | "steps" | "operations">;
 
-/** Describes the most telling places at which the nodes wait. */
-export function waitLines(run: RunDocument, first?: string): string[] {
-  const places = placesOf(run, first);
-  const others = places.length - MAX_PLACES;
-  return [
-    ...places.slice(0, MAX_PLACES).map(describeWaits),
-    ...others > 0
-      ? [`The run's results.json lists ${countOf(others, "more place")}.`]
-      : [],
-  ];
-}
-
-/** Adds those lines to the first finding about missing replies. */
-export function withWaits(
+/** Returns the node that did not reply, or that accepted the missing data. */
+function subjectOf(
   { run, journal }: Traffic,
-  drafts: readonly Draft[],
-): readonly Draft[] {
-  const draft = drafts.find((draft) =>
-    isHang(draft) ||
-    mayFollowSilence(draft) && traitsOf(draft).category !== "safety"
-  );
-  if (draft === undefined || run.waits === undefined) return drafts;
-  const { cause, steps = [], remarks = [], details: [text, ...more] } = draft;
+  draft: Outline,
+): string | undefined {
+  const { steps = [], operations = [] } = draft;
+  if (!isHang(draft)) {
+    return run.operations.find(({ index, completed = index }) =>
+      operations.includes(index) || operations.includes(completed)
+    )?.node;
+  }
   const id = steps.findLast(({ message }) => message !== undefined)?.message;
-  const node = journal.messages.find((message) => message.id === id)?.to;
-  const lines = waitLines(run, node);
+  return journal.messages.find((message) => message.id === id)?.to;
+}
+
+/** Checks whether a finding is about missing replies or missing data. */
+export const mayShowWaits = (draft: Draft): boolean =>
+  isHang(draft) || mayFollowSilence(draft);
+
+/** Describes the places at which the nodes wait, for a note about a finding. */
+export const waitLines = (traffic: Traffic, draft: Outline): string[] =>
+  describeWaits(suspectWaits(traffic), subjectOf(traffic, draft));
+
+/** Adds those lines to a finding. */
+export function withWaits(traffic: Traffic, draft: Draft): Draft {
+  const waits = suspectWaits(traffic);
+  if (waits.length === 0) return draft;
+  const { cause, steps = [], remarks = [], details: [text, ...more] } = draft;
+  const node = subjectOf(traffic, draft);
+  const lines = describeWaits(waits, node);
   const isProse = !cause && steps.length + remarks.length === 0;
-  return drafts.with(drafts.indexOf(draft), {
+  // Data may be missing for another reason than a wait.
+  const isCause = isHang(draft) || traitsOf(draft).category !== "safety";
+  return {
     ...draft,
-    location: placesOf(run, node)[0][0].frames[0],
+    ...isCause && { location: rankWaits(waits, node)[0].frames[0] },
     ...isProse
       ? { details: [[text, ...lines].join("\n"), ...more] }
       : { remarks: [...remarks, ...lines.map((line) => [line])] },
-  });
+  };
 }

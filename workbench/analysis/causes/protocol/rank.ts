@@ -22,7 +22,12 @@ import { explainByEarlyReply } from "./early_replies.ts";
 import { type FailedRequest, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";
 import { findBugs } from "./find_bugs.ts";
-import { isHiddenBySilence, waitLines, withWaits } from "./hangs.ts";
+import {
+  isHiddenBySilence,
+  mayShowWaits,
+  waitLines,
+  withWaits,
+} from "./hangs.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -104,28 +109,41 @@ export function withProtocolBugs(
         ...blameFaults(run, failuresOf(run, finding, failures)),
       };
     });
-  // In a valid run, a node that still waits has a hang, not a chance failure.
-  const hang = run.valid === true && run.waits
-    ? others.find(({ draft }) => isHang(draft))
-    : undefined;
-  const noted = others.filter((bug) =>
-    bug === hang || bug.isNoteworthy && !leading.includes(bug)
-  )
+  const drafts = [
+    ...leading.filter(isUrgent).map(draftOf),
+    ...own,
+    ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
+  ];
+  // Only the first finding is printed in full. If it is about something else, or
+  // the run is valid, the lines at which the nodes wait need a note.
+  const showsWaits = drafts.length > 0 && mayShowWaits(drafts[0]);
+  const hang = showsWaits ? undefined : hangNote(traffic, others, own);
+  const noted = others
+    .filter((bug) => bug.isNoteworthy && !leading.includes(bug))
+    .filter((bug) => bug !== hang?.bug)
     .slice(0, MAX_NOTES);
   return {
-    drafts: withWaits(traffic, [
-      ...leading.filter(isUrgent).map(draftOf),
-      ...own,
-      ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
-    ]),
-    notes: noted.map((bug) =>
-      [summarize(bug), ...bug === hang ? waitLines(run) : []].join("\n")
-    ),
+    drafts: showsWaits ? drafts.with(0, withWaits(traffic, drafts[0])) : drafts,
+    notes: [...hang ? [hang.text] : [], ...noted.map(summarize)],
     minorNotes: noted.filter(({ draft }) => !traitsOf(draft).explainsOthers)
       .map(
         summarize,
       ),
   };
+}
+
+/** Returns a note with the lines at which the nodes wait, if replies are missing. */
+function hangNote(
+  traffic: Traffic,
+  bugs: readonly Bug[],
+  findings: readonly Draft[],
+): { readonly text: string; readonly bug?: Bug } | undefined {
+  const bug = bugs.find(({ draft }) => isHang(draft));
+  const draft = bug?.draft ?? findings.find(mayShowWaits);
+  const lines = draft ? waitLines(traffic, draft) : [];
+  if (draft === undefined || lines.length === 0) return undefined;
+  const summary = bug ? summarize(bug) : `${plain(draft.headline)}.`;
+  return { text: [summary, ...lines].join("\n"), bug };
 }
 
 /**

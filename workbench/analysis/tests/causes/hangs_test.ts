@@ -84,3 +84,55 @@ Deno.test("hangs: a lost value is blamed on a hang only if its node hung before 
     /^The value 0 is missing from n1/,
   );
 });
+
+/** Returns a wait at a line of main.go. */
+const waitAt = (node: string, line: number, isBackground = false) => ({
+  node,
+  isBackground,
+  waitsFor: "a reply",
+  frames: [{ file: "main.go", line }],
+  count: 1,
+});
+
+const linesIn = (text: string): number[] =>
+  [...text.matchAll(/main\.go:(\d+)/g)].map(([, line]) => Number(line));
+
+Deno.test("hangs: a lost value comes with the waits of the node that hangs, and of no other", async () => {
+  const broadcast = (hangs: boolean): Program => (node) => {
+    const values: unknown[] = [];
+    node.serve("broadcast", {
+      topology: () => ({ type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages: values }),
+      broadcast: ({ message }) =>
+        hangs && node.id === "n1" && values.length > 0
+          ? never()
+          : (values.push(message), { type: "broadcast_ok" }),
+    });
+  };
+  const flags = "-w broadcast --node-count 2 --time-limit 8 --seed 1";
+  const waits = [
+    waitAt("n0", 1),
+    waitAt("n0", 2, true),
+    waitAt("n1", 3, true),
+    waitAt("n1", 4),
+  ];
+  for (const [hangs, lines] of [[true, [4, 3]], [false, []]] as const) {
+    const { text } = await diagnosed(broadcast(hangs), flags, undefined, waits);
+    assert.match(text, /^\S+ never reached|^The value/);
+    assert.deepEqual(linesIn(text), lines);
+  }
+});
+
+Deno.test("hangs: the waits are a note if a wrong answer comes first", async () => {
+  const echo: Program = (node) => {
+    let count = 0;
+    node.serve("echo", {
+      echo: () => ++count > 2 ? never() : { type: "echo_ok", echo: "wrong" },
+    });
+  };
+  const flags = "-w echo --node-count 1 --time-limit 12 --seed 1";
+  const { text, run } = await diagnosed(echo, flags, undefined, [
+    waitAt("n0", 1),
+  ]);
+  assert.deepEqual([linesIn(text), linesIn(run.notes.join())], [[], [1]]);
+});

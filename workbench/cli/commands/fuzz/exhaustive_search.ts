@@ -119,7 +119,7 @@ export async function searchExhaustively(
       lines.push(`In all schedules, ${describeApplied(appliedChecks)}.`);
     }
     if (search.firstUnknown !== undefined) {
-      lines.push(explainUnknown(search.firstUnknown));
+      lines.push(explainUnknown(search.firstUnknown.verdict));
     }
     const advice = isFinished
       ? "Raise --max-steps"
@@ -138,7 +138,7 @@ export async function searchExhaustively(
       total("valid") === 0 && search.firstUnknown !== undefined
         ? {
           reason: "no schedule was valid",
-          example: { verdict: search.firstUnknown },
+          example: search.firstUnknown,
         }
         : undefined,
     );

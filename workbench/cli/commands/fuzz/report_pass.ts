@@ -20,16 +20,24 @@ interface Gap {
   readonly example?: { readonly verdict: Verdict; readonly run?: SimulatedRun };
 }
 
-/** Stores the example of a gap, and returns the command that repeats it. */
+/**
+ * Stores the example of a gap, and returns the command that repeats it. Only this
+ * replay examines the nodes, so its verdict also says where they wait.
+ */
 async function storeExample(
   context: SearchContext,
   gap: Gap | undefined,
-): Promise<{ replay?: string; advice?: string }> {
+): Promise<{ replay?: string; advice?: string; diagnosed?: Verdict }> {
   if (gap?.example?.run === undefined || context.signal.aborted) return {};
   const { run, verdict } = gap.example;
-  if (verdict.adversary === undefined) return abortedFailure(context, verdict);
+  const isRepeatable = verdict.adversary ?? verdict.exploration;
+  if (!isRepeatable) return abortedFailure(context, verdict);
   const stored = await replayIntoStore({ run, verdict }, context.openPool);
-  return { replay: commandFor(stored.run), advice: stored.advice };
+  return {
+    replay: commandFor(stored.run),
+    advice: stored.advice,
+    diagnosed: stored.result && stored.verdict,
+  };
 }
 
 /**
@@ -46,8 +54,8 @@ export async function reportPass(
   const { options, signal } = context;
   const { seed } = options.space.base;
   const valid = gap === undefined && !signal.aborted ? true : "unknown";
-  const example = gap?.example?.verdict;
-  const { replay, advice } = await storeExample(context, gap);
+  const { replay, advice, diagnosed } = await storeExample(context, gap);
+  const example = diagnosed ?? gap?.example?.verdict;
   const paragraphs = gap === undefined ? [withUncaught(headline, fields)] : [
     ...example?.findings.length
       ? formatFindings(example.findings, options)
