@@ -152,6 +152,7 @@ export async function replay(
     (onStateStep) =>
       simulate(options, program, {
         onStateStep,
+        skipsProbes: true,
         onEvent: settings?.onEvent,
         uncaught: settings?.uncaught,
       }),

@@ -24,8 +24,14 @@ export function sequentialRunner(
 ): SeedRunner {
   let previous: Promise<unknown> = Promise.resolve();
   const perform = async (job: SeedJob): Promise<Verdict> => {
-    const { run, faultPlan, exploration, want } = job;
-    const { verdict } = await runJob({ run, faultPlan, exploration, want }, {
+    const { run, faultPlan, exploration, want, skipsProbes } = job;
+    const { verdict } = await runJob({
+      run,
+      faultPlan,
+      exploration,
+      want,
+      skipsProbes,
+    }, {
       simulate: (settings) => simulate(run, program, settings),
     });
     return verdict;

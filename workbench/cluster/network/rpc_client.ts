@@ -33,18 +33,25 @@ export class MalformedReply extends Error {
   }
 }
 
+/** Callbacks that distinguish silence from any reply, even a late one or an error. */
+interface ReplyWatcher {
+  readonly onReply: () => void;
+  readonly onTimeout?: () => void;
+}
+
 /** The default timeout of a request, in ms. A workload may override it. */
 export const CLIENT_TIMEOUT = 5000;
 
 export class RpcClient {
   readonly id: string;
   #lastMsgId = 0;
-  /** The IDs of the requests that have timed out. */
-  readonly #timedOut = new Set<number>();
+  /** The requests that have timed out, by their IDs. */
+  readonly #timedOut = new Map<unknown, ReplyWatcher | undefined>();
   #waiting: {
     readonly msgId: number;
     readonly timer: Timer;
     readonly done: (result: RpcResult) => void;
+    readonly watcher?: ReplyWatcher;
   } | undefined;
 
   /** @param unexpected collects the replies that the client cannot use */
@@ -61,6 +68,7 @@ export class RpcClient {
       ) {
         return this.#ignore(packet);
       }
+      this.#waiting.watcher?.onReply();
       this.#settle(body.type === "error" ? { error: errorIn(body) } : { body });
     });
   }
@@ -69,6 +77,7 @@ export class RpcClient {
    * Ignores a reply that matches no pending request, as Maelstrom's clients do.
    */
   #ignore(packet: Packet): void {
+    this.#timedOut.get(packet.body.in_reply_to)?.onReply();
     this.unexpected?.add(this.#oddity(packet.body.in_reply_to), packet);
   }
 
@@ -87,10 +96,12 @@ export class RpcClient {
     body: Body,
     done: (result: RpcResult) => void,
     timeout = CLIENT_TIMEOUT,
+    watcher?: ReplyWatcher,
   ): void {
     const msgId = ++this.#lastMsgId;
     const timer = this.scheduler.after(timeout, () => {
-      this.#timedOut.add(msgId);
+      this.#timedOut.set(msgId, watcher);
+      watcher?.onTimeout?.();
       this.#settle({
         error: rpcError(
           ErrorCode.timeout,
@@ -98,7 +109,7 @@ export class RpcClient {
         ),
       });
     });
-    this.#waiting = { msgId, timer, done };
+    this.#waiting = { msgId, timer, done, watcher };
     const request = { ...body, msg_id: msgId };
     // Except for `init`, the node library drops replies after the usual timeout.
     if (timeout > CLIENT_TIMEOUT && body.type !== "init") {
@@ -119,37 +130,44 @@ export class RpcClient {
     fields: Readonly<Record<string, unknown>>,
     done: (result: RpcResult<R>) => void,
     timeout?: number,
+    watcher?: ReplyWatcher,
   ): void {
     const replyType = `${type}_ok`;
-    this.rpc(dest, { type, ...fields }, (result) => {
-      if (result.error) return done(result);
-      const { body } = result;
-      const unknown = extraField(reply, body);
-      const isNumbered = hasValidId(body);
-      if (
-        body.type === replyType && unknown === undefined && isNumbered &&
-        hasForm(reply, body)
-      ) {
-        return done({ body });
-      }
-      const error = new MalformedReply(
-        dest,
-        { type, ...fields },
-        body,
-        `{type: "${replyType}", ${reply.expected.slice(1)}` +
-          (unknown === undefined ? "" : ` and no field "${unknown}"`) +
-          (isNumbered
-            ? ""
-            : "; a reply needs no msg_id: leave it out, or send an integer"),
-      );
-      this.unexpected?.addMalformed({
-        node: dest,
-        type,
-        mismatch: mismatchOf(replyType, reply, body),
-        error: String(error),
-      });
-      done({ error });
-    }, timeout);
+    this.rpc(
+      dest,
+      { type, ...fields },
+      (result) => {
+        if (result.error) return done(result);
+        const { body } = result;
+        const unknown = extraField(reply, body);
+        const isNumbered = hasValidId(body);
+        if (
+          body.type === replyType && unknown === undefined && isNumbered &&
+          hasForm(reply, body)
+        ) {
+          return done({ body });
+        }
+        const error = new MalformedReply(
+          dest,
+          { type, ...fields },
+          body,
+          `{type: "${replyType}", ${reply.expected.slice(1)}` +
+            (unknown === undefined ? "" : ` and no field "${unknown}"`) +
+            (isNumbered
+              ? ""
+              : "; a reply needs no msg_id: leave it out, or send an integer"),
+        );
+        this.unexpected?.addMalformed({
+          node: dest,
+          type,
+          mismatch: mismatchOf(replyType, reply, body),
+          error: String(error),
+        });
+        done({ error });
+      },
+      timeout,
+      watcher,
+    );
   }
 
   #settle(result: RpcResult): void {

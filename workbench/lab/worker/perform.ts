@@ -145,6 +145,7 @@ async function performOnce(
     mapPaths: withProgramPaths,
     async uncaught() {
       await afterUncaughtReports();
+      log.close();
       return uncaught;
     },
   }).catch((error) => {
@@ -160,6 +161,7 @@ async function performOnce(
     try {
       return await simulateLoaded(workload, run, program, {
         faultPlan: job.faultPlan,
+        skipsProbes: true,
         ...settings,
         onEvent: reportProgress,
         onEnd: () => listener.checking(time),

@@ -53,11 +53,17 @@ export class RunLog {
   #time = 0;
   /** Whether a node has run since the last wait for error reports. */
   #hasRun = false;
+  #isClosed = false;
 
   constructor(private readonly options: RunLogOptions = {}) {}
 
   get #isFull(): boolean {
-    return this.lines.length >= MAX_LOG;
+    return this.#isClosed || this.lines.length >= MAX_LOG;
+  }
+
+  /** Ignores all further entries, which a replay of the run would repeat. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** Redirects the console to this log, until another log captures it. */

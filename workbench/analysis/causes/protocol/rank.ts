@@ -72,7 +72,15 @@ export function withProtocolBugs(
     logged,
     new Set(decisive.flatMap((finding) => failuresOf(run, finding, failures))),
   );
+  // A proven hang and its missing replies are one finding.
+  const proven = run.findings.find(({ type }) => type === "hang");
+  const silence = proven &&
+    bugs.find((bug) =>
+      bug.draft.type === "no-reply" && !bug.isNoteworthy &&
+      isRelevant(traffic, bug, proven, failures)
+    );
   const others = bugs.filter((bug) =>
+    bug !== silence &&
     !run.findings.some((finding) => isSameException(bug, finding))
   );
   const leading = others.filter((bug) =>
@@ -90,6 +98,7 @@ export function withProtocolBugs(
     .filter(({ type }) => !(isMisaddressed && type === "unexpected-reply"))
     .map((finding): Draft => {
       if (finding.type === "exception") return withRequest(finding, bugs);
+      if (finding === proven && silence) return withOnset(finding, silence);
       if (finding.called === "crash" || finding.called === "assertion") {
         return withLastDeliveries(traffic, finding);
       }
@@ -176,6 +185,12 @@ function withRequest(finding: Finding, bugs: readonly Bug[]): Draft {
     ...draftOf(bug),
     remarks: [...bug.draft.remarks ?? [], ...finding.remarks ?? []],
   };
+}
+
+/** Adds the time at which a hang began, if several requests show it. */
+function withOnset(finding: Finding, { draft }: Bug): Finding {
+  const { headline, remarks } = draft;
+  return remarks === undefined ? finding : { ...finding, headline, remarks };
 }
 
 /** Mentions a bug below the timeline of a finding. */

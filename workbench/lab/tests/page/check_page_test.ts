@@ -65,6 +65,29 @@ testPage("a check reports errors, wrong replies and passes", async (t) => {
   assert.deepEqual(shown.problems, []);
 }, needs("slow"));
 
+testPage("a check fails a hang, and logs nothing from its replay", async () => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/3a"));
+  const { page } = shown;
+  await editor(page).waitFor();
+  await check(
+    page,
+    `export default (node) => { const messages = []; node.serve("broadcast", {
+      topology: () => (console.log("once"), { type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages }),
+      async broadcast({ message }) {
+        if (messages.push(message) > 1) await new Promise(() => {});
+        return { type: "broadcast_ok" };
+      },
+    }) }`,
+  );
+  await seeStatus(page, "failed");
+  await seeLine(page, 5);
+  await page.locator(".check-console .entry").first().waitFor();
+  assert.equal(await page.locator(".check-console .entry").count(), 1);
+  assert.deepEqual(shown.problems, []);
+}, needs("slow"));
+
 testPage("a check explains why five retries fail stage 3c", async (t) => {
   await using site = new Site();
   await using shown = await show(site.address("#exercise/3c"));

@@ -1,0 +1,181 @@
+/** Tests of the rule for nodes that stop answering, in runs and in searches. */
+import assert from "node:assert/strict";
+import { plain } from "@glomers/checkers/findings";
+import { parseSimulateOptions } from "@glomers/cli/commands";
+import { kindsOf } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
+import {
+  reevaluateRun,
+  type SimulationSettings,
+} from "@glomers/cluster/simulation";
+import {
+  ErrorCode,
+  type Node,
+  type Program,
+  RpcError,
+} from "@glomers/maelstrom";
+import { linKv } from "@glomers/solutions";
+import { diagnosed, sequentialRunner } from "@glomers/test-support/runs";
+import { reduceFailure } from "../../failure/reduce_failure.ts";
+import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
+import { fuzz } from "../../fuzz/fuzzer.ts";
+import { ProbeBudget } from "../../fuzz/probe_budget.ts";
+
+const FLAGS =
+  "-w unique-ids --node-count 2 --concurrency 3n --time-limit 1 --rate 20 --seed a";
+
+const wordsOf = (flags: string): string[] =>
+  `--program node.ts ${FLAGS} ${flags}`.trim().split(" ");
+
+const run = (program: Program, flags = "", settings?: SimulationSettings) =>
+  simulate(parseSimulateOptions(wordsOf(flags)), program, settings);
+
+const forever = (): Promise<never> => new Promise(() => {});
+
+const newId = (
+  node: Node,
+) => ({ type: "generate_ok", id: node.random() } as const);
+
+/** Returns a node that awaits `delay` before each reply but its first two. */
+const idsAfter = (delay: (node: Node) => unknown): Program => (node) => {
+  let count = 0;
+  node.serve("unique-ids", {
+    async generate() {
+      if (++count > 2) await delay(node);
+      return newId(node);
+    },
+  });
+};
+
+const hanging = idsAfter(forever);
+
+/** Returns a program whose second node treats its clients as `follow` does. */
+const withFollower = (follow: () => Promise<never>): Program => (node) => {
+  node.disk();
+  node.serve("unique-ids", {
+    generate: () => node.id === "n0" ? newId(node) : follow(),
+  });
+};
+
+Deno.test("hangs: lasting silence is invalid, and the probes leave no trace", async () => {
+  const probed = await run(hanging);
+  const plainRun = await run(hanging, "", { skipsProbes: true });
+  assert.deepEqual([probed.valid, kindsOf(probed)], [false, ["hang"]]);
+  assert.deepEqual([plainRun.valid, plainRun.needsProbes], [true, true]);
+  assert.deepEqual(probed.history, plainRun.history);
+  assert.deepEqual(probed.net, plainRun.net);
+});
+
+Deno.test("hangs: Maelstrom's verdict ignores a hang", async () => {
+  const shown = await run(hanging, "--show-maelstrom-verdict");
+  assert.deepEqual([shown.valid, shown.asMaelstrom?.valid], [false, true]);
+  assert.equal((await run(hanging, "--maelstrom-rules")).valid, true);
+});
+
+Deno.test("hangs: a stored run keeps its verdict when it is checked again", async () => {
+  const options = parseSimulateOptions(wordsOf(""));
+  const { history, journal: _, ...result } = await simulate(options, hanging);
+  const stored = { options, result: JSON.parse(JSON.stringify(result)) };
+  const again = reevaluateRun(stored, history, { valid: true }, {
+    hasOtherChecks: true,
+  });
+  assert.deepEqual([again.valid, kindsOf(again)], [false, ["hang"]]);
+});
+
+Deno.test("hangs: the missing replies are not a second finding", async () => {
+  const { run: { findings } } = await diagnosed(
+    hanging,
+    `${FLAGS} --node-count 1`,
+  );
+  assert.deepEqual(findings.map(({ type }) => type), ["hang"]);
+});
+
+Deno.test("hangs: a follower must reply, if only with an error", async () => {
+  const ignoring = await run(withFollower(forever));
+  assert.deepEqual(ignoring.hangs?.map(({ node }) => node), ["n1"]);
+  assert.match(
+    plain(ignoring.findings[0].cause?.text ?? []),
+    /error 11/,
+  );
+  const refusing = withFollower(() =>
+    Promise.reject(new RpcError(ErrorCode.temporarilyUnavailable, "follower"))
+  );
+  assert.equal((await run(refusing)).valid, true);
+});
+
+/** Returns a node that ignores the requests of its first `ms` milliseconds. */
+const silentFor = (ms: number): Program => (node) => {
+  const end = node.now() + ms;
+  idsAfter(() => node.now() < end && forever())(node);
+};
+
+const correctNodes: Readonly<Record<string, Program>> = {
+  "drops requests for 30 s": silentFor(30_000),
+  "takes 12 s for a request": idsAfter((node) => node.sleep(12_000)),
+  "replies with a timeout after 8 s": idsAfter(async (node) => {
+    await node.sleep(8000);
+    throw new RpcError(ErrorCode.timeout, "no majority");
+  }),
+  "forgot some requests": silentFor(2000),
+};
+
+for (const [behavior, program] of Object.entries(correctNodes)) {
+  Deno.test(`hangs: a node that ${behavior} is suspect but valid`, async () => {
+    assert.ok((await run(program, "", { skipsProbes: true })).needsProbes);
+    assert.equal((await run(program)).valid, true);
+  });
+}
+
+Deno.test("hangs: the probes meet no message loss", async () => {
+  const program = idsAfter((node) => node.linKv.write("key", 1).catch(forever));
+  const flags = "--p-loss 0.99";
+  assert.ok((await run(program, flags, { skipsProbes: true })).needsProbes);
+  assert.equal((await run(program, flags)).valid, true);
+});
+
+Deno.test("hangs: a kill is no excuse, unless it may have damaged a disk", async () => {
+  const kills = "--disk --nemesis kill --nemesis-interval 0.2";
+  const program = withFollower(forever);
+  const killed = await run(program, kills);
+  assert.match(killed.faultCounts.join(), /kill/);
+  assert.deepEqual(kindsOf(killed), ["hang"]);
+  for (const damage of ["--wipe", "--p-corrupt 0.5"]) {
+    assert.equal((await run(program, `${kills} ${damage}`)).valid, true);
+  }
+});
+
+Deno.test("hangs: our Raft replies with errors once kills have cost it its majority", async () => {
+  const flags = "-w lin-kv --node-count 3 --concurrency 2n --time-limit 8 " +
+    "--rate 5 --nemesis kill --nemesis-interval 1";
+  assert.ok((await run(linKv, flags, { skipsProbes: true })).needsProbes);
+  const { history, hangs } = await run(linKv, flags);
+  assert.ok(history.slice(-10).every(({ type }) => type !== "ok"));
+  assert.equal(hangs, undefined);
+});
+
+Deno.test("hangs: a search finds a hang, and shrinking keeps it", async () => {
+  const runner = sequentialRunner(hanging);
+  const [{ job, verdict }] = await Array.fromAsync(
+    fuzz(parseSearchSpace(wordsOf("")), runner, (number) => number <= 1),
+  );
+  assert.deepEqual(verdict.kinds, ["hang"]);
+  const smallest = await reduceFailure({ ...job, verdict }, runner, {
+    runs: 20,
+  });
+  assert.ok(smallest.verdict.operations < verdict.operations);
+  assert.deepEqual((await runner.run({ run: smallest.run })).kinds, ["hang"]);
+});
+
+Deno.test("hangs: a search probes every rare suspect, but few of many", () => {
+  const countProbes = (period: number): number => {
+    const budget = new ProbeBudget();
+    return Array.from({ length: 800 }).filter((_, n) =>
+      budget.admits({
+        messages: 100,
+        needsProbes: n % period === 0 || undefined,
+      })
+    ).length;
+  };
+  assert.equal(countProbes(20), 40);
+  assert.equal(countProbes(1), 51);
+});
