@@ -89,7 +89,7 @@ export function verdictOf(
 export function nothingRead(what: string): CheckResult {
   return {
     valid: "unknown",
-    asMaelstrom: { valid: true, ignores: ["that nothing was read"] },
+    asMaelstrom: { valid: true, ignores: ["whether anything was read"] },
     ...reported([{
       type: "nothing-read",
       headline: [what],
