@@ -194,6 +194,42 @@ Deno.test("simulate: a replay leaves a store folder as a real run does", async (
 });
 
 Deno.test(
+  "simulate: --shrink names the line of a hang that it has removed",
+  needs("slow"),
+  async () => {
+    // The node shares no value, and hangs once it has `limit` of them.
+    const shrunk = async (limit: number): Promise<string> => {
+      using folder = folderWith({
+        "node.ts": `export default (node) => {
+          const values = [];
+          node.serve("broadcast", {
+            topology: () => ({ type: "topology_ok" }),
+            read: () => ({ type: "read_ok", messages: values }),
+            async broadcast({ message }) {
+              if (values.length === ${limit}) await new Promise(() => {});
+              values.push(message);
+              return { type: "broadcast_ok" };
+            },
+          });
+        }`,
+      });
+      const { out } = await inProcesses(
+        `-w broadcast --program ${folder.path}/node.ts --node-count 2 ` +
+          `--rate 50 --time-limit 2 --availability total --seed a ${SHRINK}`,
+      );
+      return out;
+    };
+    assert.match(
+      await shrunk(4),
+      /In the full run, n\d .*`broadcast`.*\n.* a promise at node\.ts:7/,
+    );
+    const lossOnly = await shrunk(1000);
+    assert.match(lossOnly, /never reached/);
+    assert.doesNotMatch(lossOnly, /In the full run/);
+  },
+);
+
+Deno.test(
   "simulate: --shrink finds a small run with the same failure",
   needs("slow"),
   async () => {
