@@ -29,7 +29,7 @@ function* namedIn(folder: URL): Iterable<string> {
       continue;
     }
     const text = Deno.readTextFileSync(new URL(name, folder))
-      .replaceAll(/^ \*.*$|\btype: "[\w-]+",\s*text\b/gm, "");
+      .replaceAll(/^ \*.*$|\btype: "[\w-]+",\s*text:/gm, "");
     const places = [
       /\badd\(\s*"([\w-]+)"/g,
       /\.add\(\w+ \? "([\w-]+)" : "([\w-]+)"/g,

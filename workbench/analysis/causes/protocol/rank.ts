@@ -112,7 +112,7 @@ export function withProtocolBugs(
           ? { ...finding, cause: undefined }
           : withRemark(finding, bug);
       }
-      if (finding.cause !== undefined) return finding;
+      if (finding.cause !== undefined || finding === proven) return finding;
       return {
         ...finding,
         ...blameFaults(run, failuresOf(run, finding, failures)),
@@ -190,7 +190,12 @@ function withRequest(finding: Finding, bugs: readonly Bug[]): Draft {
 /** Adds the time at which a hang began, if several requests show it. */
 function withOnset(finding: Finding, { draft }: Bug): Finding {
   const { headline, remarks } = draft;
-  return remarks === undefined ? finding : { ...finding, headline, remarks };
+  if (remarks === undefined) return finding;
+  return {
+    ...finding,
+    headline,
+    remarks: [...finding.remarks ?? [], ...remarks],
+  };
 }
 
 /** Mentions a bug below the timeline of a finding. */
