@@ -84,8 +84,8 @@ export interface RaftOptions {
    */
   readonly snapshotEvery?: number;
   /**
-   * @internal Decides whether this server takes part. Until it resolves to true,
-   * the server ignores all others and never starts an election.
+   * Decides whether this server takes part. Until it resolves to true, the
+   * server ignores all others and never starts an election.
    */
   readonly mayJoin?: () => Promise<boolean>;
 }
