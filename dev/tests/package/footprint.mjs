@@ -125,9 +125,9 @@ const ROOTS = [
 
 /** Names each object once, by its shortest path. */
 function findOwners() {
-  // The runtimes define some classes when they are first read.
+  // The runtimes define `atob` and some classes when they are first read.
   for (const name of Object.getOwnPropertyNames(globalThis)) {
-    if (/^[A-Z]/.test(name)) Reflect.get(globalThis, name);
+    if (/^[A-Z]|^atob$/.test(name)) Reflect.get(globalThis, name);
   }
   const names = new Map(ROOTS.map(([name, root]) => [root, name]));
   const queue = [...ROOTS];
@@ -158,6 +158,8 @@ function snapshot() {
       // A new variable of the global object counts even if it is only data.
       if (code === undefined && owner !== globalThis) continue;
       const path = name ? `${name}.${String(key)}` : String(key);
+      // In Deno 2.9, this attribute sometimes flips although no code redefines it.
+      if (path === "queueMicrotask") delete attributes.enumerable;
       properties.set(path, [code, JSON.stringify(attributes)]);
     }
   }
