@@ -54,8 +54,8 @@ async function assertLayout(
   assert.deepEqual(problems, []);
 }
 
-async function check(page: Page, step: string, status: string): Promise<void> {
-  await write(page, withPortableImports(programOf(step)));
+async function check(page: Page, code: string, status: string): Promise<void> {
+  await write(page, withPortableImports(code));
   await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.locator(`.check-result[data-status=${status}]`).waitFor();
 }
@@ -91,7 +91,7 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
     await t.step(`the ${kind} picture in a failed stage`, async () => {
       await using shown = await open(`#exercise/${stage}`);
       const { page } = shown;
-      await check(page, step, "failed");
+      await check(page, programOf(step), "failed");
       await page.locator(".path-steps").waitFor();
       await assertLayout(page, [".explanation", ".terms", ".stepper"]);
       await page.getByRole("button", { name: "Playback" }).click();
@@ -103,7 +103,9 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
   await t.step("the figures of a passed stage", async () => {
     await using shown = await open("#exercise/3b");
     const { page } = shown;
-    await check(page, "broadcast/1_tell_all", "passed");
+    const sendsTwice = programOf("broadcast/1_tell_all")
+      .replace("of node.peers", "of [...node.peers, ...node.peers]");
+    await check(page, sendsTwice, "passed");
     await assertLayout(page, [".performance", ".exercise-next .do"]);
     // This program sends more messages than ours, but its values arrive sooner.
     const colorOf = (figure: string) =>
