@@ -94,7 +94,7 @@ Deno.test("hangs: a follower must reply, if only with an error", async () => {
   const ignoring = await run(withFollower(forever));
   assert.deepEqual(ignoring.hangs?.map(({ node }) => node), ["n1"]);
   assert.match(
-    plain(ignoring.findings[0].cause?.text ?? []),
+    plain(ignoring.findings[0].remarks?.[0] ?? []),
     /error 11/,
   );
   const refusing = withFollower(() =>
