@@ -3,22 +3,13 @@
  *
  * @module
  */
-import { number, text } from "@glomers/flags";
+import { number } from "@glomers/flags";
 import { type Command } from "@glomers/flags/command";
+import { versionFlags } from "../version_flags.ts";
 
 export const commandFlags = {
   "logs": number("count", { value: "N", help: "number of logs", default: 500 }),
-  "seed": text({ value: "TEXT", help: "seed of the sample", defaultText: "0" }),
-  "candidate": text({
-    value: "COMMIT",
-    help: "version to judge",
-    defaultText: "the working tree",
-  }),
-  "against": text({
-    value: "COMMIT,...",
-    help: "versions to compare it with",
-    defaultText: "the last two releases",
-  }),
+  ...versionFlags("the last two releases"),
   "cap": number("count", {
     value: "SECONDS",
     help: "real time after which one check is stopped",

@@ -6,11 +6,12 @@
  */
 import { join } from "node:path";
 import { runCommand } from "@glomers/cli";
-import { list, number, text } from "@glomers/flags";
+import { list, number } from "@glomers/flags";
 import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { extractReleased, LAST_RELEASE } from "@glomers/solutions/releases";
 import { indent, inform } from "@glomers/terminal";
 import { root } from "../mutants/planting.ts";
+import { versionFlags } from "../version_flags.ts";
 import { loadBuild } from "./build.ts";
 import { findRegressions, isCollapse, type Trials } from "./regressions.ts";
 import { drawScenario, formatScenario, type Scenario } from "./scenario.ts";
@@ -25,17 +26,7 @@ const commandFlags = {
     help: "number of scenarios",
     default: 100,
   }),
-  "seed": text({ value: "TEXT", help: "seed of the sample", defaultText: "0" }),
-  "candidate": text({
-    value: "COMMIT",
-    help: "version to judge",
-    defaultText: "the working tree",
-  }),
-  "against": text({
-    value: "COMMIT,...",
-    help: "versions to compare it with",
-    defaultText: "the last release",
-  }),
+  ...versionFlags("the last release"),
 };
 
 export const syntax: Command = {
