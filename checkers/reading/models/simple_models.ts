@@ -67,8 +67,9 @@ function checkOneCounter(counter: History, initial: bigint): CheckResult {
 const counter = defineChecker({
   name: "counter",
   about: "each read returns the sum of the adds at some " +
-    "moment between its invocation and its completion; if adds differ in size, a read only " +
-    "has to lie between the lowest and the highest possible sum",
+    "moment between its invocation and its completion; if adds differ in size, the " +
+    "moments need not be consistent, and a read that is not final and overlaps more than eight " +
+    "adds only has to lie between the lowest and the highest possible sum",
   schema: schemas.counter,
   flags: { initial },
   check(history, options) {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { checkLinearizableCounter } from "../../checks/counters/linearizable_counter.ts";
+import { checkCounter } from "../../checks/counters/counter.ts";
 import { anomalyTypes } from "../../findings/result.ts";
 import { type History } from "../../history/history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
@@ -229,4 +230,32 @@ Deno.test("counter: with different deltas, no linearizable history is invalid", 
     }),
     trials(2000),
   );
+});
+
+Deno.test("counter: a read must be a possible sum of adds that differ", () => {
+  const adds = [...op(0, "add", 10), ...op(1, "add", 100, 100, "info")];
+  const open: Event = { process: 2, type: "invoke", f: "add", value: -3 };
+  for (let value = 7; value <= 110; value++) {
+    const { valid } = check(...adds, open, ...op(0, "read", null, value));
+    assert.equal(valid, [7, 10, 107, 110].includes(value), `${value}`);
+  }
+});
+
+Deno.test("counter: a final read gets the verdict of pn-counter", () => {
+  const outcome = fc.constantFrom("ok", "info", "fail" as const);
+  const add = fc.tuple(fc.constantFrom(-50, -7, 14, 21, 700), outcome);
+  const adds = fc.array(add, { maxLength: 40, size: "max" });
+  const offset = fc.integer({ min: -60, max: 60 });
+  fc.assert(fc.property(adds, offset, (adds, offset) => {
+    const sum = adds.filter(([, type]) => type === "ok")
+      .reduce((sum, [delta]) => sum + delta, offset);
+    const events = history(
+      ...adds.flatMap(([delta, type], i) => op(i, "add", delta, delta, type)),
+      ...op(99, "read", null, sum).map((event) => ({ ...event, final: true })),
+    );
+    assert.equal(
+      checkLinearizableCounter(events).valid,
+      checkCounter(events).valid,
+    );
+  }));
 });
