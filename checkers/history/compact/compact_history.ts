@@ -115,6 +115,20 @@ export class CompactHistory {
     return Array.from({ length }, (_, position) => this.eventAt(position));
   }
 
+  /** Creates the events one at a time. */
+  *[Symbol.iterator](): Generator<Op> {
+    for (let position = 0; position < this.length; position++) {
+      yield this.eventAt(position);
+    }
+  }
+
+  /** Returns the completions of the operations that failed. */
+  *failures(): Generator<Op> {
+    for (let position = 0; position < this.length; position++) {
+      if (this.typeAt(position) === "fail") yield this.eventAt(position);
+    }
+  }
+
   /** Returns the events of the nemesis. */
   faults(): Op[] {
     const faults: Op[] = [];

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { implies } from "../../checks/dependencies/consistency_models.ts";
 import { checkKafka } from "../../checks/kafka/check.ts";
 import { checkObservingTransactions } from "../observations/transactions.ts";
 import { checkListAppend } from "../../checks/txn/list/list_append.ts";
@@ -16,14 +17,29 @@ import { simpleCheckers } from "./simple_models.ts";
 import { ambiguousZeros } from "./transaction_initial_values.ts";
 import { checkLevels } from "../../checks/txn/levels/check_levels.ts";
 
+/** The weakest consistency models that are about the order of each client. */
+const SESSION_MODELS: readonly string[] = [
+  "monotonic-reads",
+  "monotonic-writes",
+  "read-your-writes",
+  "writes-follow-reads",
+  "strong-session-read-uncommitted",
+];
+
 const transactional = {
   flags: { "consistency-models": consistencyModels, "all-levels": allLevels },
   // Only some consistency models depend on real-time order.
-  needsRealTime(options: TxnOptions) {
+  needsRealTime(options: TxnOptions): boolean {
     const prohibited = prohibitedBy(options);
     return prohibited.has("G0-key-realtime") ||
       prohibited.has("realtime-order-violation");
   },
+  // Real-time order includes the order of each client.
+  needsSessions: (options: TxnOptions): boolean =>
+    !transactional.needsRealTime(options) &&
+    (options.consistencyModels ?? []).some((model) =>
+      SESSION_MODELS.some((weakest) => implies(model, weakest))
+    ),
   withoutRealTime: { consistencyModels: ["strong-session-serializable"] },
 };
 

@@ -51,6 +51,8 @@ export interface Checker<F extends Flags = Flags> {
    * @default true
    */
   needsRealTime?(options: Values<F>): boolean;
+  /** Returns whether the options require the order of each client. @default false */
+  needsSessions?(options: Values<F>): boolean;
   /** The default options for a history without real-time order. */
   readonly withoutRealTime?: Partial<Values<F>>;
   /** Returns the functions that are not expected to succeed. @default none */

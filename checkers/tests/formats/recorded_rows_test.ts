@@ -66,7 +66,9 @@ Deno.test("a count of 0 is evidence only if the key was the only condition", asy
 });
 
 Deno.test("a delete proves nothing in a test that only calls write", async () => {
-  assert.equal(await verdictOn((t) => t.write("x"), remove, remove), true);
+  const write: Body = (t) => t.write("x");
+  const read: Body = (t) => t.read("x", null);
+  assert.equal(await verdictOn(write, remove, remove, read), true);
 });
 
 Deno.test("an indeterminate transaction did not write where it counted no row", async () => {

@@ -80,6 +80,19 @@ for (const [model, { read, write }] of Object.entries(registers)) {
     }
   });
 
+  Deno.test(`initial values: ${model} asks if a failed write explains a 0`, () => {
+    const failed = write("a", 0).map((event): Event =>
+      event.type === "ok" ? { ...event, type: "fail" } : event
+    );
+    const suspect = [failed, read("a", 0)];
+    assert.equal(requestedFlag(resultOf(model, suspect)), "--initial 0");
+    assert.equal(resultOf(model, suspect, 0).valid, true);
+    assert.equal(resultOf(model, suspect, null).valid, false);
+    for (const other of [read("a", 0), read("b", 0)]) {
+      assert.equal(resultOf(model, [other, ...suspect]).valid, true);
+    }
+  });
+
   Deno.test(`initial values: ${model} can start as the string "any"`, () => {
     const events = [read("a", "any")];
     assert.equal(
@@ -104,7 +117,8 @@ for (const [model, { read, write }] of Object.entries(registers)) {
   Deno.test(`initial values: appending operations never makes an invalid ${model} valid`, () => {
     const random = new Random(`appending ${model}`);
     for (let i = 0; i < sized({ quick: 10, full: 60 }); i++) {
-      const events: Event[][] = [];
+      // Without any read, the verdict would be unknown for another reason.
+      const events: Event[][] = [write("c", 1), read("c", 1)];
       let before: CheckResult["valid"] = true;
       for (let length = 0; length < 6; length++) {
         const key = random.chance(0.5) ? "a" : "b";

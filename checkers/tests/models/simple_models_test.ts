@@ -61,7 +61,9 @@ const stale = [
   ...op(1, "read", null, []),
   ...op(1, "read", null, [7]),
 ];
-const balances = op(1, "read", null, { a: 101, b: -1 });
+const balances = [1, 2].flatMap((process) =>
+  op(process, "read", null, { a: 101, b: -1 })
+);
 const group = [["r", "x", null], ["r", "y", null]];
 
 const cases: readonly (readonly [
@@ -138,7 +140,11 @@ const files: readonly (readonly [
   ],
   [
     "bank",
-    lines(0, "read", "nil", "{0 10, 1 0}"),
+    [
+      ...lines(0, "read", "nil", "{0 10, 1 0}"),
+      ...lines(0, "transfer", "{:from 0, :to 1, :amount 3}"),
+      ...lines(0, "read", "nil", "{0 7, 1 3}"),
+    ],
     [
       ...lines(0, "read", "nil", "{0 10, 1 0}"),
       ...lines(0, "transfer", "{:from 0, :to 1, :amount 3}"),

@@ -73,14 +73,19 @@ const cases: readonly Case[] = [
   ["an error whose reason is in an unused field", missed("error"), "unknown"],
   ["the same, for a failure", missed("failed"), "unknown"],
   ["the same, with the field mapped", missed("error"), false, ["error=why"]],
-  ["the same, after a timeout", missed("timeout"), true],
+  ["the same, after a timeout", missed("timeout"), "unknown"],
   ["a result that is null beside a duration", timed, false],
   ["the same, with the field mapped", timed, false, ["output=response"]],
   ["the results of deletes in an unused field", removedTwice, "unknown"],
   ["the same, with the field mapped", removedTwice, false, ["output=n"]],
   [
     "a count that other operations have as well",
-    operations(put(1, { n: 1 }), del({ n: 1 }), del({ n: 1 })),
+    operations(
+      put(1, { n: 1 }),
+      del({ n: 1 }),
+      del({ n: 1 }),
+      get(null),
+    ),
     true,
   ],
   [
@@ -195,7 +200,7 @@ const cases: readonly Case[] = [
   ],
   [
     "a failed read that finds no host",
-    operations(put(1), get(null, failed("no such host"))),
+    operations(put(1), get(null, failed("no such host")), get(1)),
     true,
   ],
   [
@@ -276,9 +281,14 @@ const cases: readonly Case[] = [
     operations(put(1), del({ result: 7 })),
     "unknown",
   ],
-  ["the same, resolved", operations(put(1), del({ result: 7 })), true, [
-    "delete.*=ok",
-  ]],
+  [
+    "the same, resolved",
+    operations(put(1), del({ result: 7 }), get(null)),
+    true,
+    [
+      "delete.*=ok",
+    ],
+  ],
   [
     "a blank field that hides the results",
     operations(put(1, { output: "" }), get(2, { output: "" })),

@@ -175,10 +175,14 @@ const refusals: readonly (readonly [string, readonly string[], Validity])[] = [
   ], false],
   [operations(put(1), { op: "get", seen: 1 }), ["output=seen"], true],
   [operations(put(1), get(null, { got: 1 })), ["output=got"], true],
-  [operations({ verb: "put", value: 1 }), ["f=verb"], true],
+  [
+    operations({ verb: "put", value: 1 }, { verb: "get", value: 1 }),
+    ["f=verb"],
+    true,
+  ],
   [operations(put(1), { op: "fetch", value: 2 }), ["f.fetch=read"], false],
   [
-    jsonLines([{ client: 0, ...put(1), t0: 1, t1: 2 }]),
+    jsonLines([{ client: 0, ...get(null), t0: 1, t1: 2 }]),
     ["start=t0", "end=t1"],
     true,
   ],
@@ -351,6 +355,8 @@ Deno.test("interpretation: a failed dequeue that claims an empty queue is checke
     { process: 0, type: "ok", f: "enqueue", value: 1 },
     { process: 0, type: "invoke", f: "dequeue" },
     { process: 0, type: "fail", f: "dequeue", error: "empty" },
+    { process: 0, type: "invoke", f: "dequeue" },
+    { process: 0, type: "ok", f: "dequeue", value: 1 },
   ]);
   const as = (...map: string[]) => outcome(text, "fifo-queue", { map });
   assert.equal(await as(), "unknown");

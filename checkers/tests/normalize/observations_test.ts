@@ -44,7 +44,7 @@ const SINGLE: Case[] = [
   ]],
   ["a stale value under a known name", "unknown", stale],
   ["a stale value that is mapped", false, stale, "previous=prev"],
-  ["a stale value that is ignored", true, stale, "ignore=prev"],
+  ["a stale value that is ignored", true, [...stale, get("c")], "ignore=prev"],
   ["an omitted previous value", false, [
     put("a"),
     put("b", { was: "a" }),
@@ -53,6 +53,7 @@ const SINGLE: Case[] = [
   ["a field that is never set", true, [
     put("a", { prev: null }),
     put("b", { prev: null }),
+    get("b"),
   ]],
   ["a previous value in a reply", false, [
     put("a"),

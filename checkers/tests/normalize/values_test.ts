@@ -229,6 +229,7 @@ const cases: readonly Case[] = [
     [
       ...op(0, "write", [["w", "x", 1]]),
       ...op(1, "txn", [["w", "y", 1]], "OK"),
+      ...op(1, "txn", [["r", "x", null]], [["r", "x", 1]]),
     ],
     true,
     NOTED,

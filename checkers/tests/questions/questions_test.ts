@@ -65,9 +65,18 @@ const questions: readonly Question[] = [
   [operations(put("a"), put("b", { guard: "attribute_not_exists(id)" })), [
     "if-absent=guard",
   ], false],
-  [operations(put("a", { mode: "new" }), put("b", { mode: "new" }), put("c")), [
-    "ignore=mode",
-  ], true],
+  [
+    operations(
+      put("a", { mode: "new" }),
+      put("b", { mode: "new" }),
+      put("c"),
+      get("c"),
+    ),
+    [
+      "ignore=mode",
+    ],
+    true,
+  ],
   [operations(put(1, { ending: "aborted" }), get(1)), ["error=ending"], false],
   [
     operations(
@@ -78,9 +87,12 @@ const questions: readonly Question[] = [
     ["ignore=state"],
     true,
   ],
-  [operations(put(1, { if_match: "tag" })), ["ignore=if_match"], true],
+  [operations(put(1, { if_match: "tag" }), get(1)), ["ignore=if_match"], true],
   [
-    operations({ input: put(1, { version: 3 }) }),
+    operations({ input: put(1, { version: 3 }) }, {
+      input: { op: "get" },
+      output: 1,
+    }),
     ["ignore=input.version"],
     true,
   ],
@@ -204,7 +216,11 @@ Deno.test("a role that a named field fills causes no question", async () => {
         put("a", { nx: true, fresh: true }),
         put("b", { nx: false, fresh: true }),
       ),
-      operations(put(1), get(null, { error: "timeout", why: "not_found" })),
+      operations(
+        put(1),
+        get(null, { error: "timeout", why: "not_found" }),
+        get(1),
+      ),
       ...["hit", "miss"].map((cache) =>
         operations(
           put(1, { status: "ok" }),
@@ -258,7 +274,12 @@ Deno.test("a field that describes how an operation ran causes no question", asyn
 });
 
 Deno.test("a reading that keeps the verdict causes no question", async () => {
-  const text = operations(put(10), put(20, { was: 10 }), put(30, { was: 20 }));
+  const text = operations(
+    put(10),
+    put(20, { was: 10 }),
+    put(30, { was: 20 }),
+    get(30),
+  );
   assert.equal((await verdictOn(text, "register")).valid, true);
 });
 

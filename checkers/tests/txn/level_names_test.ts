@@ -33,7 +33,7 @@ for (const [name, text] of CASES) {
 }
 
 Deno.test("a level that holds implies the weaker ones without dependencies", () => {
-  const history = transactionHistory("w x 1\n\nw x 2\n\nr x 1");
+  const history = transactionHistory("w x 1\n\nw x 2\n\nr x 1\n\nr y null");
   const { isolation } = check(
     history.with(5, { ...history[5], type: "info" }),
     "rw-register",

@@ -86,7 +86,7 @@ const CHECK = "check history.jsonl --model register --json";
 const withHistory = (test: (folder: string) => Promise<void>) =>
   inFolder((folder) => {
     const lines = ["invoke", "ok"].map((type) =>
-      JSON.stringify({ process: 0, type, f: "write", value: 1 })
+      JSON.stringify({ process: 0, type, f: "read", value: null })
     );
     Deno.writeTextFileSync(`${folder}/history.jsonl`, lines.join("\n"));
     return test(folder);

@@ -131,7 +131,14 @@ function registerOperation(call: Call): RegisterOperation | undefined {
 
 const json = (value: unknown) => canonicalJson(value ?? null);
 
-function failedBecause({ type, error }: Call, code: number): boolean {
+/** Checks whether an operation failed because of the state that it found. */
+export const isRefusal = (outcome: Outcome): boolean =>
+  failedBecause(outcome, ErrorCode.keyDoesNotExist) ||
+  failedBecause(outcome, ErrorCode.preconditionFailed);
+
+type Outcome = { readonly type: string; readonly error?: unknown };
+
+function failedBecause({ type, error }: Outcome, code: number): boolean {
   if (type !== "fail") return false;
   if (!Array.isArray(error)) {
     const given = isObject(error) ? error.code : error;
