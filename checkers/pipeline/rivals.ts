@@ -13,28 +13,40 @@ import { type InterpretedHistory } from "../reading/normalize/records/interpret.
 import { type Contents } from "./contents.ts";
 import { normalizeFor } from "./pipeline.ts";
 
+/** A model with the functions of an inferred one, which forbids something more. */
+interface Rival {
+  readonly name: string;
+  /** Whether both models give the recorded values the same meaning. */
+  readonly readsAlike: boolean;
+  /** Whether the inferred model passes every history that this one passes. */
+  readonly isStricter: boolean;
+}
+
 /**
- * The model that has the same functions as an inferred one, and forbids something
- * that it allows. The other locks allow whatever `owner-aware-mutex` does, or need
- * fencing tokens, with which no lock is inferred.
+ * The rival of each inferred model that has one. The other locks allow whatever
+ * `owner-aware-mutex` does, or need fencing tokens, with which no lock is inferred.
  */
-const RIVALS: Readonly<Record<string, string>> = {
-  "monotonic": "counter",
-  "mutex": "owner-aware-mutex",
-  "total-queue": "queue",
+const RIVALS: Readonly<Record<string, Rival>> = {
+  "monotonic": { name: "counter", readsAlike: false, isStricter: false },
+  "mutex": { name: "owner-aware-mutex", readsAlike: true, isStricter: true },
+  "total-queue": { name: "queue", readsAlike: true, isStricter: false },
 };
 
 /** Returns an inferred model that asks instead of passing what its rival does not. */
 export function withRival(inferred: Checker, contents: Contents): Checker {
-  const rival = checkers.find(({ name }) => name === RIVALS[inferred.name]);
+  const { name, readsAlike, isStricter } = RIVALS[inferred.name] ?? {};
+  const rival = checkers.find((model) => model.name === name);
   if (rival === undefined) return inferred;
   return {
     ...inferred,
     check(history, options) {
+      const other = readsAlike
+        ? rival.check(history, {})
+        : resultOf(rival, contents.recording);
+      if (isStricter && other?.valid === true) return other;
       const result = inferred.check(history, options);
-      if (result.valid !== true) return result;
-      const other = resultOf(rival, contents.recording);
-      return other === undefined || other.valid === true
+      return result.valid !== true || other === undefined ||
+          other.valid === true
         ? result
         : question(inferred, rival, other);
     },

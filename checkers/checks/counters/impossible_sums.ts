@@ -40,8 +40,21 @@ export function impossibleSums(
     for (let next = begun; adds[next]?.begin < read.end; next++) {
       if (deltas.push(adds[next].delta) > limit) return false;
     }
+    if (deltas.length <= MAX_OPEN_ADDS) {
+      return !isSubsetSum(read.value - certain, deltas);
+    }
     const id = `${ended} ${deltas.length}`;
     if (last?.id !== id) last = { id, sums: new PossibleSums(certain, deltas) };
     return last.sums.has(read.value) === false;
   });
 }
+
+/** Tries every subset, which is faster than computing all sums of a few adds. */
+const isSubsetSum = (
+  sum: bigint,
+  deltas: readonly bigint[],
+  next = 0,
+): boolean =>
+  sum === 0n || next < deltas.length &&
+    (isSubsetSum(sum - deltas[next], deltas, next + 1) ||
+      isSubsetSum(sum, deltas, next + 1));
