@@ -12,6 +12,7 @@
 import { ActivityLog } from "./activity_log.ts";
 import { escapeControls } from "./print.ts";
 import {
+  fileOf,
   setOutputGuard,
   terminalColumns,
   writeTrusted,
@@ -32,7 +33,8 @@ const CELLS = { lock: 0, isStopped: 1, isShown: 2, textLength: 3 } as const;
 /** The maximum length of the description, in bytes. */
 const MAX_TEXT = 1024;
 
-const ERASE = "\r\x1b[K";
+/** The control sequence that erases the current line. */
+export const ERASE = "\r\x1b[K";
 
 /** The data that the drawing thread receives. */
 interface Shared extends Timing {
@@ -64,7 +66,7 @@ export function startActivityLine(
   { json, quiet }: { readonly json: boolean; readonly quiet: boolean },
 ): Disposable | undefined {
   if (json || quiet) return undefined;
-  if (Deno.stderr.isTerminal()) return new ActivityLine();
+  if (fileOf("stderr").isTerminal()) return new ActivityLine();
   current = new ActivityLog((line) =>
     writeTrusted("stderr", `${oneLine(line)}\n`)
   );
@@ -152,16 +154,18 @@ export class ActivityLine implements Disposable {
  * loads no module and works in every bundle.
  */
 function startThread(shared: Shared): void {
+  const isStdout = fileOf("stderr") === Deno.stdout;
   if (globalThis.Worker === undefined) {
     const threads = globalThis.process.getBuiltinModule("node:worker_threads");
     const code = `(${drawUntilStopped})(
       require("node:worker_threads").workerData,
-      (bytes) => require("node:fs").writeSync(2, bytes))`;
+      (bytes) => require("node:fs").writeSync(${isStdout ? 1 : 2}, bytes))`;
     new threads.Worker(code, { eval: true, workerData: shared }).unref();
     return;
   }
+  const file = isStdout ? "Deno.stdout" : "Deno.stderr";
   const code = `onmessage = ({ data }) => {
-    (${drawUntilStopped})(data, (bytes) => Deno.stderr.writeSync(bytes));
+    (${drawUntilStopped})(data, (bytes) => ${file}.writeSync(bytes));
     close();
   }`;
   const url = `data:text/javascript,${encodeURIComponent(code)}`;

@@ -24,8 +24,18 @@ const DEFAULT_COLUMNS = 80;
 
 const encoder = new TextEncoder();
 
-const fileOf = (stream: Stream): typeof Deno.stdout =>
-  stream === "stdout" ? Deno.stdout : Deno.stderr;
+/**
+ * The environment variable with which a parent that captures stderr says that
+ * the user's stderr is the terminal on stdout. The command then writes
+ * everything to stdout, and the parent receives only the runtime's own output.
+ */
+export const SHARED_TERMINAL_VARIABLE = "GLOMERS_SHARED_TERMINAL";
+
+/** Returns the file through which a stream reaches the user. */
+export const fileOf = (stream: Stream): typeof Deno.stdout =>
+  stream === "stdout" || Deno.env.get(SHARED_TERMINAL_VARIABLE)
+    ? Deno.stdout
+    : Deno.stderr;
 
 let hasFailed = false;
 let onFailure: (exitCode: number) => void = (code) => Deno.exit(code);
@@ -100,4 +110,5 @@ export function writeTrusted(stream: Stream, text: string): void {
 
 /** Returns the width of the terminal on stderr, in characters. */
 export const terminalColumns = (): number =>
-  Deno.stderr.isTerminal() && Deno.consoleSize().columns || DEFAULT_COLUMNS;
+  fileOf("stderr").isTerminal() && Deno.consoleSize().columns ||
+  DEFAULT_COLUMNS;

@@ -10,6 +10,7 @@
  */
 import { escapeControls } from "./print.ts";
 import {
+  fileOf,
   setStatusEraser,
   terminalColumns,
   writeTrusted,
@@ -29,7 +30,7 @@ export interface Terminal {
  */
 const stderr: Terminal = {
   get isTTY() {
-    return Deno.stderr.isTerminal();
+    return fileOf("stderr").isTerminal();
   },
   get columns() {
     return terminalColumns();

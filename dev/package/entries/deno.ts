@@ -324,7 +324,9 @@ const made = {
     writeSync: withErrors((bytes: Uint8Array) => writeSync(2, bytes)),
     isTerminal: () => process.stderr.isTTY === true,
   },
-  consoleSize: () => ({ columns: process.stderr.columns }),
+  consoleSize: () => ({
+    columns: process.stderr.columns ?? process.stdout.columns,
+  }),
   Command,
   kill: withErrors((pid: number, signal: Signal | 0) => {
     process.kill(pid, signal);

@@ -155,6 +155,27 @@ testPackage(
       assert.equal(code, 1, out);
       assert.match(out, /\bnonlinearizable\b/);
     });
+    await test.step("a full heap ends with our message", async () => {
+      await there.write(
+        "greedy.js",
+        `export default { name: "greedy", init: 0, step() {
+          for (const all = [];;) all.push(Array(1e7));
+        } };`,
+      );
+      const check = (line: string) =>
+        there.run(line, { NODE_OPTIONS: "--max-old-space-size=200" });
+      const full = await check(
+        "npx glomers check history.jsonl --model ./greedy.js --quiet",
+      );
+      assert.equal(full.code, 2, full.err);
+      assert.match(full.err, /^The history is too long.*NODE_OPTIONS.*\n$/);
+      for (const file of ["- <history.jsonl", "/dev/fd/5 5<history.jsonl"]) {
+        const { code, err } = await check(
+          `node_modules/.bin/glomers check --model register ${file}`,
+        );
+        assert.equal(code, 1, err);
+      }
+    });
     await test.step("the help lists only commands that exist", async () => {
       const { code, out } = await there.run("npx glomers");
       assert.equal(code, 0);

@@ -17,6 +17,9 @@ const { command } = await load("cli/commands/check/check.ts");
 const { linesOf, RunError } = await load("common/api/mod.ts");
 const respond = console.log;
 
+// The output and the CPU time of a child process would not be captured.
+process.env.GLOMERS_SUPERVISED = "1";
+
 /** The verdict that each exit code means. */
 const VERDICTS = ["valid", "invalid", "unknown"] as const;
 

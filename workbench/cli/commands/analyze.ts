@@ -16,8 +16,10 @@ import { allWorkloadFlags, jepsenFlags } from "../run_command_flags.ts";
 import { printMaelstromEnding } from "../terminal/maelstrom_ending.ts";
 import { outputFlags, prepareOutput } from "../terminal/output.ts";
 import { printChecked } from "./check/check.ts";
+import { needsSupervisor } from "./check/memory.ts";
 import { checkFlags, modelFlags, parseCheckOptions } from "./check/options.ts";
 import { check } from "./check/pipeline.ts";
+import { supervise } from "./check/supervisor.ts";
 import { maelstromFlags } from "./test.ts";
 
 /** The flags of `test`, which scripts for Maelstrom repeat for `analyze`. */
@@ -34,13 +36,19 @@ const syntax: Command = {
 
 export const command: CommandModule = { syntax, run };
 
-async function run(args: readonly string[]): Promise<number> {
+async function run(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
   prepareOutput(new Arguments(args, syntax).values(outputFlags));
   const folder = latestRun();
   if (folder === undefined) {
     throw new RunError(
       `There is no finished run in store/. Run ${calledAs("test")} first.`,
     );
+  }
+  if (await needsSupervisor([[folder]])) {
+    return await supervise(["analyze", ...args], [folder], signal);
   }
   const options = await parseCheckOptions(
     [folder, ...args],

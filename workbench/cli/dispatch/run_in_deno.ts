@@ -23,17 +23,12 @@ import {
   hasDeno,
   useDownloadedDeno,
 } from "@glomers/cluster/system";
-import { INVALID_CODE_VARIABLE } from "../exit_code.ts";
-import { handOver } from "./hand_over.ts";
+import { restart } from "./hand_over.ts";
 import { EXECUTABLE } from "./invocation.ts";
-import { calledAs } from "@glomers/flags/command";
 
 /** The version of Deno to install. */
 const VERSION = "2.9.6";
 const OLDEST = [2, 9];
-
-/** The child's exit code for an invalid verdict. Deno itself fails with 1. */
-const INVALID = 71;
 
 /** Arranges for Deno to be downloaded if a node turns out to need it. */
 export function provideDeno(): void {
@@ -62,17 +57,7 @@ export async function runInDeno(
     EXECUTABLE,
     ...words,
   ];
-  const env = {
-    DENO_NO_UPDATE_CHECK: "1",
-    ...process.env,
-    GLOMERS_CALLED_AS: calledAs(""),
-    [INVALID_CODE_VARIABLE]: `${INVALID}`,
-  };
-  const code = await handOver(deno, args, signal, { env });
-  if (code === 1) {
-    throw new RunError("Deno failed, so the command has no result.");
-  }
-  return code === INVALID ? 1 : code;
+  return await restart(deno, args, signal);
 }
 
 function isRecent(deno: string): boolean {

@@ -4,6 +4,7 @@
  * @module
  */
 export {
+  ERASE,
   pollActivity,
   showActivity,
   startActivityLine,
@@ -12,6 +13,7 @@ export { Progress, ProgressLine } from "../progress.ts";
 export {
   guardOutput,
   onOutputFailure,
+  SHARED_TERMINAL_VARIABLE,
   writeTrusted,
 } from "../standard_streams.ts";
 export { StatusLine } from "../status_line.ts";

@@ -1,30 +1,34 @@
 /**
- * Frees the memory of a long check, and ends the check before it runs out.
+ * Frees the memory of a long check, and estimates whether it can run out.
  *
  * @module
  */
 import { CompactHistory } from "@glomers/checkers/encoding";
 import { type History } from "@glomers/checkers/history";
-import { RunError } from "@glomers/common";
 import { exists } from "@glomers/common/files";
+import { measureStdin, STDIN } from "./stdin.ts";
 
 /** The number of events from which a collection is worth its time. */
 const MIN_EVENTS = 1_000_000;
 
-/** The shares of a limit at which garbage is collected, and that may then remain. */
-const PROCESS_SHARES = { nearlyFull: 0.88, maxRemaining: 0.82 };
-/** The heap can be fuller, because large buffers are allocated outside it. */
-const HEAP_SHARES = { nearlyFull: 0.96, maxRemaining: 0.93 };
+/** The environment variable that marks the child process of a supervisor. */
+export const SUPERVISED_VARIABLE = "GLOMERS_SUPERVISED";
+
+/** The size in bytes up to which an input is not worth looking up the limits. */
+const SMALL_INPUT = 250_000;
+
+/** The memory that a search may use even for a short history, in bytes. */
+const SEARCH_MEMORY = 1e9;
+
+/**
+ * A generous estimate of the memory per byte of input. A terse CSV log of SQL
+ * statements needs about 70 bytes, and JSON about 10.
+ */
+const MEMORY_PER_BYTE = 100;
 
 // Most checks end before they need these modules, which are slow to load.
 const v8 = () => globalThis.process.getBuiltinModule("node:v8");
 const vm = () => globalThis.process.getBuiltinModule("node:vm");
-
-function collectGarbage(): void {
-  // The flag defines `gc` only in contexts that are created later.
-  v8().setFlagsFromString("--expose-gc");
-  vm().runInNewContext("globalThis.gc?.()");
-}
 
 /**
  * Frees the memory that was used to read a long history, so that the checker
@@ -34,63 +38,84 @@ function collectGarbage(): void {
 export function collectGarbageIfLong(history: History | CompactHistory): void {
   // Reading into columns leaves little garbage.
   if (history instanceof CompactHistory || history.length < MIN_EVENTS) return;
-  collectGarbage();
+  // The flag defines `gc` only in contexts that are created later.
+  v8().setFlagsFromString("--expose-gc");
+  vm().runInNewContext("globalThis.gc?.()");
 }
 
 /** A limit on this process's memory, in bytes. */
-interface Limit {
-  readonly used: number;
+export interface Limit {
   readonly size: number;
-  readonly shares: typeof HEAP_SHARES;
   readonly remedy: string;
 }
 
 /** The largest young generation, which counts toward the heap's limit, in bytes. */
 const YOUNG_GENERATION = 96 * 2 ** 20;
 
-/** Returns a number from a file of `/proc/self`, or NaN if there is none. */
-function procValue(file: string, pattern: RegExp): number {
-  const path = `/proc/self/${file}`;
-  return exists(path)
-    ? Number(pattern.exec(Deno.readTextFileSync(path))?.[1])
-    : NaN;
-}
-
-function limitAbove(share: keyof Limit["shares"]): Limit | undefined {
-  const { process } = globalThis;
-  const heap = v8().getHeapStatistics();
-  const variable = process.versions.deno ? "DENO_V8_FLAGS" : "NODE_OPTIONS";
-  const limits: Limit[] = [{
-    used: heap.used_heap_size,
-    size: heap.heap_size_limit - YOUNG_GENERATION,
-    shares: HEAP_SHARES,
+/** Returns the limit of V8's old generation. */
+export function heapLimit(): Limit {
+  const isDeno = globalThis.process.versions.deno !== undefined;
+  const variable = isDeno ? "DENO_V8_FLAGS" : "NODE_OPTIONS";
+  return {
+    size: v8().getHeapStatistics().heap_size_limit - YOUNG_GENERATION,
     remedy: `set ${variable}=--max-old-space-size=MEGABYTES`,
-  }, {
-    used: 1024 * procValue("status", /VmData:\s*(\d+)/),
-    size: procValue("limits", /Max data size\s*(\d+)/),
-    shares: PROCESS_SHARES,
-    remedy: "raise `ulimit -d`",
-  }, {
-    used: process.memoryUsage.rss(),
-    size: process.constrainedMemory(),
-    shares: PROCESS_SHARES,
-    remedy: "give the container more memory",
-  }];
-  return limits.find(({ used, size, shares }) =>
-    size > 0 && used > shares[share] * size
-  );
+  };
 }
 
-/** @throws {RunError} if the memory is nearly full even without garbage */
-export function requireMemory(): void {
-  if (limitAbove("nearlyFull") === undefined) return;
-  collectGarbage();
-  const limit = limitAbove("maxRemaining");
-  if (limit === undefined) return;
-  throw new RunError(
-    `The history is too long for the ${
-      (limit.size / 2 ** 30).toFixed(1)
-    } GB of memory ` +
-      `that this process may use. Record a shorter run, or ${limit.remedy}.`,
+/** Returns the lowest limit at which an allocation fails. */
+export function allocationLimit(): Limit {
+  const heap = heapLimit();
+  const path = "/proc/self/limits";
+  const limits = exists(path) ? Deno.readTextFileSync(path) : "";
+  const size = Number(/Max data size\s*(\d+)/.exec(limits)?.[1] ?? Infinity);
+  return size < heap.size ? { size, remedy: "raise `ulimit -d`" } : heap;
+}
+
+/** Returns the limit at which the system kills the process. */
+export function systemLimit(): Limit {
+  const { process } = globalThis;
+  const machine = process.getBuiltinModule("node:os").totalmem();
+  const container = process.constrainedMemory() || Infinity;
+  return container < machine
+    ? { size: container, remedy: "give the container more memory" }
+    : { size: machine, remedy: "use a machine with more memory" };
+}
+
+/**
+ * Checks whether histories might exhaust the memory, so that the command needs
+ * a supervisor. Starting one would double the time of a small check.
+ *
+ * @param histories the files of each history
+ */
+export async function needsSupervisor(
+  histories: readonly (readonly string[])[],
+): Promise<boolean> {
+  if (Deno.env.get(SUPERVISED_VARIABLE)) return false;
+  const hasHeapFlag = ["DENO_V8_FLAGS", "NODE_OPTIONS"].some((name) =>
+    /max.(old.space|heap).size/.test(Deno.env.get(name) ?? "")
   );
+  for (const paths of histories) {
+    let size = 0;
+    for (const path of paths) {
+      size += path === STDIN ? await measureStdin(safeSize()) : sizeOf(path);
+    }
+    if ((size > SMALL_INPUT || hasHeapFlag) && size > safeSize()) return true;
+  }
+  return false;
+}
+
+/** Returns the size of the largest input that is certain to fit, in bytes. */
+function safeSize(): number {
+  const memory = Math.min(allocationLimit().size, systemLimit().size);
+  return (memory - SEARCH_MEMORY) / MEMORY_PER_BYTE;
+}
+
+/** Returns the bytes in a file or a run folder, or Infinity for a pipe. */
+function sizeOf(path: string): number {
+  if (!exists(path)) return 0;
+  const found = Deno.statSync(path);
+  if (!found.isDirectory) return found.isFile ? found.size : Infinity;
+  return [...Deno.readDirSync(path)]
+    .filter(({ name }) => /^(history\.|jepsen\.log)/.test(name))
+    .reduce((sum, { name }) => sum + sizeOf(`${path}/${name}`), 0);
 }

@@ -18,7 +18,6 @@ import {
   type ModelOptions,
   prepareContents,
   type Prepared,
-  watchCheckpoints,
   withTimeLimit,
 } from "@glomers/checkers/pipeline";
 import { type TestResult } from "@glomers/cluster";
@@ -27,7 +26,7 @@ import { sameJson } from "@glomers/common";
 import { camel, list } from "@glomers/flags";
 import { pollActivity, showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
-import { collectGarbageIfLong, requireMemory } from "./memory.ts";
+import { collectGarbageIfLong } from "./memory.ts";
 import { type CheckCommandOptions } from "./options.ts";
 import { nameOf, readSource, type Source } from "./source.ts";
 import { type HistoryVerdict, verdictOn } from "./verdict.ts";
@@ -63,7 +62,6 @@ export async function check(
   paths: readonly string[],
   options: CheckCommandOptions,
 ): Promise<Checked> {
-  watchCheckpoints(requireMemory);
   const [source, prepared, required] = await readAndPrepare(paths, options);
   const { checker, history, options: own, routineNotes } = prepared;
   collectGarbageIfLong(history);

@@ -24,6 +24,7 @@ import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
 import { pollActivity } from "@glomers/terminal/streams";
 import { loadConverter } from "./converter.ts";
+import { STDIN, stdinChunks } from "./stdin.ts";
 import { type JepsenSetup } from "@glomers/store/jepsen";
 import {
   authorOf,
@@ -88,9 +89,6 @@ export function nameOf([first, ...others]: readonly string[]): string {
     ? name
     : `${name} and ${counted(others.length, "other file")}`;
 }
-
-/** The argument that selects stdin. */
-const STDIN = "-";
 
 /**
  * Reads a history from stdin, a run folder, or one or more files.
@@ -207,7 +205,7 @@ export async function parsing<T>(
   }
   try {
     return await parse(
-      path === STDIN ? globalThis.process.stdin : fileChunks(path),
+      path === STDIN ? stdinChunks() : fileChunks(path),
     );
   } catch (error) {
     const isInputError = error instanceof HistoryError ||

@@ -43,23 +43,3 @@ Deno.test(
     }
   },
 );
-
-Deno.test(
-  "check: a log that exceeds the memory gets advice",
-  needs("slow"),
-  () => {
-    const rows = Array.from(
-      { length: 600_000 },
-      (_, i) => `1,INSERT,${i},${i},${i},${i}\n`,
-    );
-    using folder = folderWith({
-      "log.csv": `session,op,key,value,start,end\n${rows.join("")}`,
-    });
-    const { status, text } = shell(
-      `DENO_V8_FLAGS=--max-old-space-size=200 ${CHECK} log.csv --map transaction=none`,
-      folder.path,
-    );
-    assert.equal(status, 2, text);
-    assert.match(text, /too long for the 0.2 GB.*max-old-space-size/);
-  },
-);

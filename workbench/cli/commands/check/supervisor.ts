@@ -1,0 +1,153 @@
+/**
+ * Runs a command in a child process, and explains why it ended if its memory
+ * ran out. No process can report that itself, because V8 aborts it or the
+ * kernel kills it.
+ *
+ * A worker thread would not suffice. On Node.js, a worker that makes a large
+ * allocation at its limit still aborts the whole process, and a worker's limits
+ * cover neither buffers nor the limits of the system.
+ *
+ * @module
+ */
+import { type IOType } from "node:child_process";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { type Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { RunError } from "@glomers/common";
+import { errorCodeOf } from "@glomers/common/files";
+import {
+  ERASE,
+  SHARED_TERMINAL_VARIABLE,
+  writeTrusted,
+} from "@glomers/terminal/streams";
+import { KilledError, restart } from "../../dispatch/hand_over.ts";
+import { EXECUTABLE } from "../../dispatch/invocation.ts";
+import {
+  allocationLimit,
+  heapLimit,
+  type Limit,
+  SUPERVISED_VARIABLE,
+  systemLimit,
+} from "./memory.ts";
+import { STDIN, stdinChunks } from "./stdin.ts";
+
+/** Matches the first line in which a runtime reports a failed allocation. */
+const OUT_OF_MEMORY =
+  /^(<--- Last few GCs|(# Fatal|FATAL ERROR).* (out of memory|OOM)|memory allocation of \d+ bytes failed|RangeError: Array buffer allocation failed|terminate called .*bad_alloc)/;
+
+/** Matches the lines with which V8 pads its report. */
+const PADDING = /^#?$/;
+
+/**
+ * Runs a command line of glomers, and returns its exit code.
+ *
+ * @param paths the files that the command reads
+ * @throws {RunError} if the memory runs out
+ */
+export async function supervise(
+  words: readonly string[],
+  paths: readonly string[],
+  signal: AbortSignal = new AbortController().signal,
+): Promise<number> {
+  const isTerminal = Deno.stdout.isTerminal() && Deno.stderr.isTerminal();
+  let report = Promise.resolve("");
+  let inputError: unknown;
+  const ending = await restart(
+    Deno.execPath(),
+    [...runtimeArguments(), ...words],
+    signal,
+    {
+      env: {
+        [SUPERVISED_VARIABLE]: "1",
+        ...isTerminal && { [SHARED_TERMINAL_VARIABLE]: "1" },
+      },
+      stdio: descriptorsFor(paths),
+      onStart(child) {
+        report = forwardUntilReport(child.stderr!);
+        if (child.stdin === null) return;
+        pipeline(stdinChunks(), child.stdin).catch((error) => {
+          // The child may refuse a history before it has read all of it.
+          if (errorCodeOf(error) !== "EPIPE") inputError = error;
+        });
+      },
+    },
+  ).catch((error: Error) => error);
+  if (isTerminal && ending instanceof Error) writeTrusted("stderr", ERASE);
+  const withheld = await report;
+  const hasVerdict = ending === 0 || ending === 1;
+  if (!hasVerdict && OUT_OF_MEMORY.test(withheld)) {
+    throw new RunError(`The ${describeExcess(allocationLimit())}`);
+  }
+  writeTrusted("stderr", withheld);
+  if (ending instanceof KilledError && ending.signal === "SIGKILL") {
+    throw new RunError(
+      "The check was killed by SIGKILL, which usually means that the " +
+        describeExcess(systemLimit()),
+    );
+  }
+  if (ending instanceof Error) throw ending;
+  // The child may have checked only a part of the history.
+  if (hasVerdict && inputError !== undefined) throw inputError;
+  return ending;
+}
+
+function describeExcess({ size, remedy }: Limit): string {
+  return `history is too long for the ${(size / 2 ** 30).toFixed(1)} GB of ` +
+    `memory that this process may use. Record a shorter run, or ${remedy}.`;
+}
+
+/** Returns the arguments with which this runtime starts glomers again. */
+function runtimeArguments(): string[] {
+  if (process.versions.deno === undefined) {
+    return [...process.execArgv, EXECUTABLE];
+  }
+  // Deno does not reveal its own flags. `run.sh` explains the first one.
+  const heap = "--min-semi-space-size=32,--max-old-space-size=" +
+    Math.round(heapLimit().size / 2 ** 20);
+  const program = IS_PACKAGE ? ["--no-lock", EXECUTABLE] : [
+    `--config=${INSTALLATION}deno.json`,
+    ...LOCK_FLAGS,
+    `${INSTALLATION}glomers.ts`,
+  ];
+  return ["run", "--quiet", "--allow-all", `--v8-flags=${heap}`, ...program];
+}
+
+/**
+ * Returns the child's file descriptors. They include those that a path names,
+ * as a shell's `<(command)` does, because Node.js would close them.
+ */
+function descriptorsFor(paths: readonly string[]): (IOType | number)[] {
+  const standard: IOType[] = [
+    paths.includes(STDIN) ? "pipe" : "inherit",
+    "inherit",
+    "pipe",
+  ];
+  const named = paths.map((path) =>
+    Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? 0)
+  );
+  return Array.from(
+    { length: Math.max(standard.length - 1, ...named) + 1 },
+    (_, fd) => standard[fd] ?? (named.includes(fd) ? fd : "ignore"),
+  );
+}
+
+/**
+ * Copies the child's stderr to ours, up to a report of a failed allocation.
+ * Returns the text that was not copied.
+ */
+async function forwardUntilReport(input: Readable): Promise<string> {
+  let padding = "";
+  let report = "";
+  for await (const line of createInterface({ input })) {
+    if (report !== "" || OUT_OF_MEMORY.test(line)) report += `${line}\n`;
+    else if (PADDING.test(line)) padding += `${line}\n`;
+    else {
+      writeTrusted("stderr", `${padding}${line}\n`);
+      padding = "";
+    }
+  }
+  return report || padding;
+}
