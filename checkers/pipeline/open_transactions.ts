@@ -17,7 +17,6 @@ import {
   type Pair,
   pairs,
 } from "../history/history.ts";
-import { checkpoint } from "../history/util/checkpoint.ts";
 import { show } from "../reading/formats/format.ts";
 import {
   stepsIn,
@@ -81,7 +80,6 @@ function possibleWrites(
   const keyOfValue = new Map<string, string>();
   let sharesValues = false;
   for (const { invoke: { process, value: steps }, complete } of all) {
-    checkpoint();
     const isFailed = complete?.type === "fail";
     const failed = failures.get(process) ?? [];
     for (const write of stepsIn(steps)) {
@@ -118,7 +116,6 @@ function readersAfter(
   const all = pairs(history);
   const isPossible = possibleWrites(all, hasRetries);
   return all.flatMap(({ invoke, complete }) => {
-    checkpoint();
     if (complete?.type !== "ok" || complete.index < open.index) return [];
     const needs = stepsIn(complete.value)
       .flatMap((step) => writesSeenBy(step, isList))

@@ -6,7 +6,6 @@
  */
 
 import { spendTime } from "../../history/util/deadline.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 /** A growable list of integers. */
 export class IntList {
@@ -57,7 +56,6 @@ export class EdgeList {
   }
 
   push(from: number, to: number, mask: number): void {
-    checkpoint();
     // Some histories have an edge for each pair of transactions.
     if (this.length % EDGES_PER_LOOK === EDGES_PER_LOOK - 1) {
       spendTime(EDGES_PER_LOOK);
@@ -69,7 +67,6 @@ export class EdgeList {
 
   forEach(visit: (from: number, to: number, mask: number) => void): void {
     for (let e = 0; e < this.length; e++) {
-      checkpoint();
       visit(this.from.at(e), this.to.at(e), this.mask.at(e));
     }
   }

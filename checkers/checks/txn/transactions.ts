@@ -11,7 +11,6 @@ import { Status, UncheckableError } from "../../findings/anomalies.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { shorten } from "../../findings/words.ts";
 import { Numbering } from "./numbering.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 /** The placeholder for the initial state, or for an unknown version. */
 export const NIL = -1;
@@ -174,7 +173,6 @@ class Columns {
    * @param hasResults whether the event contains the results of its reads
    */
   add(op: Op, first: number, hasResults: boolean): void {
-    checkpoint();
     const { write, numbering } = this;
     const mops: unknown = op.value;
     if (!Array.isArray(mops)) throw malformed(op, write);

@@ -5,7 +5,6 @@
  *
  * @module
  */
-import { checkpoint } from "./checkpoint.ts";
 
 /**
  * The usual number of events of an operation: an invocation and a completion.
@@ -27,7 +26,6 @@ export class ReservedList<Item> {
 
   /** Appends an item and returns its position. */
   add(item: Item): number {
-    checkpoint();
     this.#items[this.#length] = item;
     return this.#length++;
   }

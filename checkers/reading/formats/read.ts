@@ -29,7 +29,6 @@ import { transactionLines } from "./transaction_lines.ts";
 import { jsonl } from "./json/jsonl.ts";
 import { decodeText } from "./text.ts";
 import { textLines } from "./text_lines.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 export { type FormatInfo } from "./format.ts";
 
@@ -125,7 +124,6 @@ export class RecordList implements RecordSink {
   readonly lines: number[] = [];
 
   add(record: EventFields, line: number): void {
-    checkpoint();
     this.records.push(record);
     this.lines.push(line);
   }

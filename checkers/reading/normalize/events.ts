@@ -27,7 +27,6 @@ import { type InterpretedHistory } from "./records/interpret.ts";
 import { type RecordParts } from "./records/parts.ts";
 import { isCompletion, operationOf } from "./records/recording.ts";
 import { isNothing, isRecord } from "./values.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 export interface EventOptions {
   /** The time to subtract from every event, in ns. */
@@ -142,12 +141,10 @@ export function buildHistory(
   const { isKeyed } = options;
   const history = events.toArray();
   for (const [position, accesses] of timed) {
-    checkpoint();
     history[position] = { ...history[position], [TIMED_ACCESSES]: accesses };
   }
   if (options.names.size > 0) {
     for (const [position, event] of history.entries()) {
-      checkpoint();
       const name = options.names.get(event.process);
       if (name) {
         history[position] = withFields(event, { [CLIENT_NAME]: name }) as Op;

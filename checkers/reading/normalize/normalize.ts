@@ -54,7 +54,6 @@ import { type OperationSchema, type Schema } from "./schema.ts";
 import { standardCommits } from "./standard/standard_transactions.ts";
 import { asFlags } from "./mapping.ts";
 import { HistoryError } from "../formats/format.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 /** The rules for a model with a schema, in the order in which they run. */
 const RULES: readonly Rule[] = [
@@ -249,7 +248,6 @@ function operationsOf(
     const recorded = operations[position];
     const { process, f, request, response } = recorded;
     if (process === NEMESIS || exempt[position] === 1) continue;
-    checkpoint();
     result.push({
       recorded,
       position,

@@ -12,7 +12,6 @@ import { setRefused } from "../normalize/rules/outcomes.ts";
 import { isRecord } from "../normalize/values.ts";
 import { reportUnchecked, WriteObserver } from "./write_observer.ts";
 import { type Cells, cellsIn, isEmpty, type Report } from "./reports.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 import { singleReports } from "./single_writes.ts";
 import { countsRows, takeStepReports } from "./step_writes.ts";
 
@@ -22,7 +21,6 @@ export function attachObservations(context: RuleContext): void {
   const all = [...reports.values()].flat();
   const observer = new WriteObserver(all, context);
   for (const [operation, own] of reports) {
-    checkpoint();
     // An UPDATE follows the INSERT of its row even if neither reports anything.
     const observations = own.map((report) => observer.observe(report))
       .filter(({ seen, surplus, f }) =>

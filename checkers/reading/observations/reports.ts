@@ -15,7 +15,6 @@ import { type EventFields } from "../formats/format.ts";
 import { type Mapping } from "../normalize/mapping.ts";
 import { isCollection, isNothing, looseText } from "../normalize/values.ts";
 import { type Observation } from "../../history/observation.ts";
-import { checkpoint } from "../../history/util/checkpoint.ts";
 
 /** A field of one write. */
 export interface ReportedField {
@@ -54,7 +53,6 @@ export function cellsIn(
   fields: EventFields | undefined,
   mapping: Mapping,
 ): Cells {
-  checkpoint();
   const cells: Cells = {};
   let matched: ReportedField | undefined;
   for (const field in fields) {

@@ -26,7 +26,6 @@ import {
 import { Replay } from "./replay.ts";
 import { type Lookup } from "./table.ts";
 import { Moments } from "../solver/problem.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** The number of repairs of one lookup after which all of its clauses are added. */
 const REPAIRS_BEFORE_ENCODING = 5;
@@ -115,7 +114,6 @@ export class RowSearch implements Theory {
     const moments = this.#moments;
     const edges: Edge[] = knownEdges(this.problem);
     for (const lookup of this.problem.lookups) {
-      checkpoint();
       const { txn, attribute, state, isInitial } = lookup;
       const sources = attribute.writers.get(state) ?? [];
       if (isInitial || sources.length !== 1 || sources[0] === txn) continue;

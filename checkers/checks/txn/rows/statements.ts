@@ -13,7 +13,6 @@ import {
   type Seen,
 } from "../../../history/observation.ts";
 import { NIL, type Transactions } from "../transactions.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** A read, a write or a refused write of a transaction that may have committed. */
 export interface RowStatement {
@@ -46,7 +45,6 @@ export function rowsOf(txns: Transactions, hasRealTime: boolean): Row[] {
   const numbered = txns.keys.map(newRow);
   const rows = new Map(numbered.map((row) => [canonicalJson(row.key), row]));
   for (const [txn, invocation] of invocations.entries()) {
-    checkpoint();
     if (status[txn] === Status.fail) continue;
     const observations = observationsOf(invocation);
     let next = 0;

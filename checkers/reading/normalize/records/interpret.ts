@@ -30,7 +30,6 @@ import {
   groupStatements,
   requireGrouping,
 } from "../../sql/reading/statements.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 import { testedProposal } from "../../sql/reading/refusal.ts";
 
 /** The user's instructions for reading a history. */
@@ -157,7 +156,6 @@ function interpretRecords(
   let hasInvocations = false;
   let hasObjects: boolean | undefined;
   for (let position = 0; position < records.length; position++) {
-    checkpoint();
     const record = records[position];
     const line = lines[position];
     let parts = interpretation.isVerbatim

@@ -19,7 +19,6 @@ import {
 import { missingField } from "../records/suggestions.ts";
 import { type Transaction } from "../schema.ts";
 import { isNothing, isRecord } from "../values.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 export type TransactionStep = readonly [
   name: string,
@@ -61,7 +60,6 @@ export const steps: Rule = {
   apply(context, assume) {
     requireKnownSteps(context);
     for (const operation of context.operations) {
-      checkpoint();
       const { schema, argument, result } = operation;
       if (schema.asStep !== undefined) {
         toTransaction(operation, schema.asStep, assume);

@@ -16,7 +16,6 @@ import {
 } from "../../normalize/records/interpret.ts";
 import { spareCellsIn } from "../reading/columns.ts";
 import { type CheckResult } from "../../../findings/result.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 import { EXPLANATIONS, type Hint } from "./explanations.ts";
 import {
   isDelete,
@@ -68,7 +67,6 @@ export function doubtsAbout(
   for (const { hintFor, alsoFits } of EXPLANATIONS) {
     const found = contradicted.flatMap((row) =>
       row.unexplained.slice(0, MAX_EXAMINED).flatMap((read) => {
-        checkpoint();
         const hint = hintFor(read, row, context);
         return hint ? [{ read, row, hint }] : [];
       })

@@ -20,7 +20,6 @@ import {
   numberText,
 } from "../../normalize/values.ts";
 import { DELETES } from "../reading/row_counts.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** The result of a `SELECT`, or the previous value that a write reported. */
 export interface Read {
@@ -110,7 +109,6 @@ const mayBeRelative = (value: unknown): boolean =>
   isNothing(value) || /(^|\w ?)[-+] ?-?[\d.]+$/.test(numberText(value));
 
 function rowOf(statements: readonly Statement[]): Row {
-  checkpoint();
   const reads: Read[] = [];
   const writes: Statement[] = [];
   const firstWrites = new Map<unknown, Statement>();

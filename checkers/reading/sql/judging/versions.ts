@@ -21,7 +21,6 @@ import {
   TIMED_ACCESSES,
   type TimedInvocation,
 } from "../../../checks/txn/statement_times.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 type Step = readonly [f: string, key: unknown, value: unknown];
 
@@ -49,7 +48,6 @@ export function repeatedVersions(
   const writers = new Map<string, Set<Pair>>();
   const read = new Map<string, Step>();
   for (const pair of pairs(history)) {
-    checkpoint();
     for (const step of stepsOf(eventOf(pair))) {
       const [f, key, value = null] = step;
       if (value === null) continue;
@@ -81,7 +79,6 @@ export function withoutReads(
     f !== "r" || !versions.has(versionOf(key, value));
   const rewritten = new Map<Op, Op>();
   for (const { invoke, complete } of pairs(history)) {
-    checkpoint();
     const keeps = stepsOf(eventOf({ invoke, complete })).map(isKept);
     const kept = (event: Op): Op =>
       keeps.includes(false)
@@ -195,7 +192,6 @@ export function withLikelySources(
 
   const rewritten = new Map<Op, Op>();
   for (const pair of transactions) {
-    checkpoint();
     for (const event of [pair.invoke, pair.complete]) {
       if (event === undefined || stepsOf(event).length === 0) continue;
       const written = new Set<string>();

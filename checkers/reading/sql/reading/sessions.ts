@@ -10,7 +10,6 @@ import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { type RecordParts, signalsOf } from "../../normalize/records/parts.ts";
 import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** The statements of one transaction. */
 export interface StatementGroup {
@@ -143,7 +142,6 @@ export function groupSession(
   const unfinished = new Set<string>();
   const hasEndings = session.some(isEnding);
   for (const row of session) {
-    checkpoint();
     if (row.kind === "setting") {
       const autocommit = autocommitIn(row);
       if (autocommit) beginsImplicitly = autocommit === "off";

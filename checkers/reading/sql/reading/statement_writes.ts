@@ -7,7 +7,6 @@ import { type Statement } from "./words.ts";
 import { type Report } from "../../observations/reports.ts";
 import { isBlank } from "../../normalize/values.ts";
 import { canonicalJson } from "@glomers/common";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** Returns the report of each successful write. */
 export function statementReports(
@@ -26,7 +25,6 @@ export function statementReports(
   };
   const reports = new Map<Statement, Report>();
   for (const row of all) {
-    checkpoint();
     const { f, cells, responseLine: line } = row;
     if (cells === undefined) continue;
     const isRefused = row.count === 0;

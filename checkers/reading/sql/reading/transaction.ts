@@ -19,7 +19,6 @@ import { type RecordedOperation } from "../../normalize/records/recording.ts";
 import { isAbort, isEnding } from "./sessions.ts";
 import { type Commits, isSurvived, requirePossibleCommit } from "./errors.ts";
 import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 const NO_ROWS = "A statement that changed no rows is not read as a write.";
 
@@ -41,7 +40,6 @@ export function transactionOf(
     surplus: ReadonlyMap<Statement, Report>;
   },
 ): SqlTransaction {
-  checkpoint();
   const [{ line, request: opening }] = rows;
   const last = rows[rows.length - 1];
   const isRefused = (row: Statement): boolean =>

@@ -19,7 +19,6 @@ import {
 } from "../../normalize/records/parts.ts";
 import { type RecordedOperation } from "../../normalize/records/recording.ts";
 import { type Cells, COMMAND_TAG } from "../../observations/reports.ts";
-import { checkpoint } from "../../../history/util/checkpoint.ts";
 
 /** The patterns of folded statements. A group captures a savepoint's name. */
 const CONTROLS = [
@@ -75,7 +74,6 @@ export function parseStatement(
   position: number,
   mapping: Mapping,
 ): Statement {
-  checkpoint();
   const f = row.f.trim().replace(/;$/, "").trimEnd();
   const word = fold(f);
   const { key, value, input } = row.request;
