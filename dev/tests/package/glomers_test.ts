@@ -157,7 +157,7 @@ testPackage(
     });
     await test.step("a full heap ends with our message", async () => {
       await there.write(
-        "greedy.js",
+        "greedy.mjs",
         `export default { name: "greedy", init: 0, step() {
           for (const all = [];;) all.push(Array(1e7));
         } };`,
@@ -165,7 +165,7 @@ testPackage(
       const check = (line: string) =>
         there.run(line, { NODE_OPTIONS: "--max-old-space-size=200" });
       const full = await check(
-        "npx glomers check history.jsonl --model ./greedy.js --quiet",
+        "npx glomers check history.jsonl --model ./greedy.mjs --quiet",
       );
       assert.equal(full.code, 2, full.err);
       assert.match(full.err, /^The history is too long.*NODE_OPTIONS.*\n$/);

@@ -11,12 +11,11 @@
  */
 import { type IOType } from "node:child_process";
 import process from "node:process";
-import { createInterface } from "node:readline";
 import { type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
-import { RunError } from "@glomers/common";
+import { linesOf, RunError } from "@glomers/common";
 import { errorCodeOf } from "@glomers/common/files";
 import {
   ERASE,
@@ -141,7 +140,7 @@ function descriptorsFor(paths: readonly string[]): (IOType | number)[] {
 async function forwardUntilReport(input: Readable): Promise<string> {
   let padding = "";
   let report = "";
-  for await (const line of createInterface({ input })) {
+  for await (const line of linesOf(input)) {
     if (report !== "" || OUT_OF_MEMORY.test(line)) report += `${line}\n`;
     else if (PADDING.test(line)) padding += `${line}\n`;
     else {
