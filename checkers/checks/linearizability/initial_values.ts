@@ -77,7 +77,7 @@ export function decideFromAnyStart<Operation>(
   original: readonly Part<Operation, string>[],
   isKeyed: boolean,
   limits: Limits,
-  fromInit: readonly PartDecision[] = decide(model, original, limits),
+  fromInit: readonly PartDecision[],
 ): Decided<Operation> {
   const parts = [...original];
   const decisions = [...fromInit];
@@ -129,6 +129,8 @@ function isViolation({ linearizable }: PartDecision): boolean {
  */
 function isBetter(next: PartDecision, best: PartDecision): boolean {
   if (next.linearizable === best.linearizable) {
+    // A violation beyond the search has no order, but lies after any that has.
+    if (next.isBeyondSearch || best.isBeyondSearch) return !best.isBeyondSearch;
     return next.order.length > best.order.length;
   }
   return next.linearizable === true || isViolation(best);

@@ -24,32 +24,40 @@ import {
   type Traces,
 } from "./initial_values.ts";
 
-/**
- * Checks a history in which every key has the initial value `initial`, which
- * defaults to `""`.
- */
-export function checkKeyValues(
-  history: History,
-  initial?: unknown,
-  isProbe = false,
-): CheckResult {
-  const model = { ...keyValue, init: textOf(initial) };
-  const parts = partsOf(history, model, looksKeyed(history));
-  return report(
-    history,
-    model,
-    parts,
-    decide(model, parts, DEFAULT_LIMITS),
-    isProbe,
-  );
+type KeyValuePart = Part<KeyValueOperation, string>;
+
+/** Checks one history under several initial values, and shares work between them. */
+export function keyValueStarts(history: History): {
+  from(initial: unknown, isProbe?: boolean): CheckResult;
+  fromObserved(): Inferred;
+} {
+  let parts: readonly KeyValuePart[] | undefined;
+  const decided = new Map<string, readonly PartDecision[]>();
+  const decideFrom = (model: typeof keyValue) => {
+    const all = parts ??= partsOf(history, keyValue, looksKeyed(history));
+    const search = () => decide(model, all, DEFAULT_LIMITS);
+    return [all, decided.getOrInsertComputed(model.init, search)] as const;
+  };
+  return {
+    from(initial, isProbe) {
+      const model = { ...keyValue, init: textOf(initial) };
+      return report(history, model, ...decideFrom(model), isProbe);
+    },
+    fromObserved: () => infer(history, ...decideFrom(keyValue)),
+  };
 }
 
 /**
  * Checks a history whose initial values are unknown. The first value read from
  * a key may be taken as its initial value.
+ *
+ * @param fromEmpty the decisions for keys that start as `""`
  */
-export function inferKeyValues(history: History): Inferred {
-  const isKeyed = looksKeyed(history);
+function infer(
+  history: History,
+  original: readonly KeyValuePart[],
+  fromEmpty: readonly PartDecision[],
+): Inferred {
   const traces: Traces<KeyValueOperation> = {
     found: ({ f, value }) => f === "get" ? value : undefined,
     left: keyValue.result,
@@ -58,9 +66,10 @@ export function inferKeyValues(history: History): Inferred {
     history,
     keyValue,
     traces,
-    partsOf(history, keyValue, isKeyed),
-    isKeyed,
+    original,
+    looksKeyed(history),
     DEFAULT_LIMITS,
+    fromEmpty,
   );
   return {
     result: report(history, keyValue, parts, decisions),
@@ -77,7 +86,7 @@ export function inferKeyValues(history: History): Inferred {
 function report(
   history: History,
   model: typeof keyValue,
-  parts: readonly Part<KeyValueOperation, string>[],
+  parts: readonly KeyValuePart[],
   decisions: readonly PartDecision[],
   isProbe = false,
 ): CheckResult {

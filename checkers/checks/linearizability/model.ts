@@ -121,6 +121,14 @@ export interface Model<State, Operation = Call> {
    */
   onlyIn?(operation: Operation): State | undefined;
   /**
+   * Returns the text that a read observed, if the states are strings and
+   * {@linkcode mayLeadTo} is true exactly for the prefixes of that text. The
+   * search then looks these states up, instead of trying every state.
+   *
+   * @default undefined
+   */
+  observedText?(operation: Operation): string | undefined;
+  /**
    * Describes an operation in the past tense, such as `wrote 5`.
    *
    * @default the operation as JSON

@@ -137,7 +137,7 @@ export function decide<State, Operation>(
     const found = linearize(models[i], intervals, {
       configurations: Math.min(FIRST_ROUND_CONFIGURATIONS, left),
       bytes: Math.min(limits.bytes, known[i] ? ILLUSTRATION_BYTES : Infinity),
-    });
+    }, known[i]?.linearizable === false);
     left = Math.max(0, left - found.configurations);
     return isValid && found.linearizable === "unknown" ? LINEARIZABLE : found;
   });

@@ -19,6 +19,8 @@ interface Example {
 
 const write = (value: unknown) => op(0, "write", value);
 const read = (value: unknown) => op(2, "read", null, value);
+const put = (text: string) => op(0, "put", text);
+const get = (text: string) => op(2, "get", null, text);
 const failed = (f: string, value: unknown, error?: unknown) =>
   op(1, f, value, value, "fail", { error });
 const atKey = (key: string, events: readonly Event[]): Event[] =>
@@ -191,6 +193,17 @@ const examples: Readonly<Record<string, Example>> = {
     model: "kv",
     events: [op(0, "put", 1), op(0, "get", null, "1"), op(0, "get", null, "2")],
     operations: [4],
+  },
+  "a read of an overwritten text is stale despite appends": {
+    model: "kv",
+    events: [put("a"), op(0, "append", "b"), put("c"), get("ab")],
+    called: "stale",
+    operations: [4, 6],
+  },
+  "a read of a text that never existed is not stale": {
+    model: "kv",
+    events: [put("a"), put("c"), op(0, "append", "b"), get("ab")],
+    operations: [2, 6],
   },
   "no operation succeeds": {
     model: "register",

@@ -200,7 +200,7 @@ function describeStaleRead<State, Operation>(
   const read = calls[violation.last];
   const isRead = model.isRead?.(read.operation) === true &&
     read.complete?.type === "ok";
-  const proof = isRead ? proveStale(model, violation) : undefined;
+  const proof = isRead ? proveStale(model, violation, new Budget()) : undefined;
   if (proof === undefined) return undefined;
   const overwriter = calls[proof.overwriter];
   const writers = proof.writer === undefined ? [] : [calls[proof.writer]];

@@ -18,9 +18,9 @@ import {
   isRefused,
   mentionsTimeout,
 } from "../../../findings/failures.ts";
-import { monitor } from "../monitors/mod.ts";
 import { intervalsOf, type PartExplanation, type Placeable } from "../part.ts";
-import { type Budget, minimize } from "./budget.ts";
+import { type Budget } from "./budget.ts";
+import { minimize } from "../minimize.ts";
 import {
   atKey,
   clauseOf,
@@ -80,8 +80,7 @@ export function findFailedWriters<State, Operation>(
       ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
       ...included.map((call) => ({ ...call, complete: undefined })),
     ]).sort((a, b) => a.begin - b.begin);
-    const known = model.shortcut?.(intervals, model.init) ??
-      monitor(model, intervals);
+    const known = model.shortcut?.(intervals, model.init);
     return known?.linearizable ?? budget.isLinearizable(model, intervals);
   };
   const isUpdate = ({ operation }: Placeable<Operation>): boolean =>

@@ -10,7 +10,8 @@ import { canonicalJson, sameJson, times } from "@glomers/common";
 import { who } from "../../../history/history.ts";
 import { type Validity } from "../../../findings/result.ts";
 import { type PartExplanation, type Placeable } from "../part.ts";
-import { type Budget, minimize } from "./budget.ts";
+import { type Budget } from "./budget.ts";
+import { minimize } from "../minimize.ts";
 import { type Violation } from "./first_violation.ts";
 import {
   atKey,

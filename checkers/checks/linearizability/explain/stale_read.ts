@@ -4,6 +4,7 @@
  * @module
  */
 import { type Model } from "../model.ts";
+import { type Budget } from "./budget.ts";
 import { type Violation } from "./first_violation.ts";
 
 /**
@@ -12,13 +13,13 @@ import { type Violation } from "./first_violation.ts";
  */
 export interface StaleRead {
   /**
-   * The last write of the value that was read, or undefined if the read
-   * returned the initial value.
+   * The last write of the value that was read, or of a value from which it can
+   * derive, as by appends. Undefined if only the initial value qualifies.
    */
   readonly writer: number | undefined;
   /**
-   * A write of a different value. It began after every write of the value that
-   * was read had completed, and it completed before the read began.
+   * A write of a different value. It began after every such write had
+   * completed, and it completed before the read began.
    */
   readonly overwriter: number;
 }
@@ -30,20 +31,27 @@ export interface StaleRead {
 export function proveStale<State, Operation>(
   model: Model<State, Operation>,
   { intervals, last }: Violation<Operation>,
+  budget: Budget,
 ): StaleRead | undefined {
   const read = intervals[last];
-  const explains = (state: State): boolean =>
+  const matches = (state: State): boolean =>
     model.step(state, read.operation) !== undefined;
+  // If an update's result depends on the previous state, as with an append,
+  // other states could also have led to the value that was read.
+  const hasDerived = intervals.some(({ operation }) =>
+    !model.isRead?.(operation) && model.result?.(operation) === undefined
+  );
+  const explains = (state: State): boolean =>
+    hasDerived
+      ? model.mayLeadTo?.(state, read.operation) ?? true
+      : matches(state);
   let writer: number | undefined;
   let writtenAt = -Infinity;
   let overwriter: number | undefined;
   for (const [id, { operation, end = Infinity }] of intervals.entries()) {
     if (model.isRead?.(operation)) continue;
     const state = model.result?.(operation);
-    // If an update's result depends on the previous state, as with an append,
-    // the update could have produced the value that was read, so no proof is
-    // possible.
-    if (state === undefined) return undefined;
+    if (state === undefined) continue;
     if (!explains(state)) {
       if (end < read.begin) overwriter = id;
     } else if (end > writtenAt) {
@@ -52,7 +60,14 @@ export function proveStale<State, Operation>(
     }
   }
   if (writer === undefined && !explains(model.init)) return undefined;
-  return overwriter !== undefined && writtenAt < intervals[overwriter].begin
+  if (overwriter === undefined || writtenAt >= intervals[overwriter].begin) {
+    return undefined;
+  }
+  if (!hasDerived) return { writer, overwriter };
+  // A value is stale only if the object could have had it before the overwrite.
+  const earlier = intervals.with(last, { ...read, begin: intervals[0].begin })
+    .sort((a, b) => a.begin - b.begin);
+  return budget.isLinearizable(model, earlier) === true
     ? { writer, overwriter }
     : undefined;
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, parseJson } from "@glomers/common";
+import { canonicalJson, countLeading, parseJson } from "@glomers/common";
 import { type Call, type HistoryModel } from "../model.ts";
 import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";
@@ -24,6 +24,16 @@ const list = (elements: readonly string[]) =>
 /** The sorted elements, or `"lost"` if no remaining read can match the set. */
 type Elements = readonly string[] | "lost";
 
+/** Compares two sorted lists without duplicates. */
+function isSubset(part: readonly string[], whole: readonly string[]): boolean {
+  let spare = whole.length - part.length;
+  for (let i = 0, j = 0; i < part.length && spare >= 0; j++) {
+    if (part[i] === whole[j]) i++;
+    else spare--;
+  }
+  return spare >= 0;
+}
+
 /** A set with the functions `add` and `read`. A read returns all elements. */
 export const set: HistoryModel<Elements, SetOperation> = {
   name: "set",
@@ -36,8 +46,10 @@ export const set: HistoryModel<Elements, SetOperation> = {
         ? state
         : undefined;
     }
-    if (state === "lost" || state.includes(operation.element)) return state;
-    return [...state, operation.element].sort();
+    if (state === "lost") return state;
+    const { element } = operation;
+    const at = countLeading(state.length, (i) => state[i] < element);
+    return state[at] === element ? state : state.toSpliced(at, 0, element);
   },
   key: (state) => state === "lost" ? state : state.join("\n"),
   isRead: ({ f }) => f === "read",
@@ -45,8 +57,7 @@ export const set: HistoryModel<Elements, SetOperation> = {
     if (operation.f === "add") return true;
     if (state === "lost") return false;
     spendTime(operation.elements.length);
-    const elements = new Set(operation.elements);
-    return state.every((element) => elements.has(element));
+    return isSubset(state, operation.elements);
   },
   operation({ f, input, output, type }) {
     if (f === "add") {

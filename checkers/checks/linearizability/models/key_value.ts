@@ -55,6 +55,7 @@ export const keyValue: HistoryModel<string, KeyValueOperation> = {
   isRead: ({ f }) => f === "get",
   result: ({ f, value }) => f === "put" ? value : undefined,
   mayLeadTo: (state, { f, value }) => f !== "get" || value.startsWith(state),
+  observedText: ({ f, value }) => f === "get" ? value : undefined,
   describe({ f, value }) {
     const text = stringifyJson(value);
     if (f === "get") return `got ${text}`;

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { Budget, minimize } from "../explain/budget.ts";
+import { Budget } from "../explain/budget.ts";
+import { minimize } from "../minimize.ts";
 import { type Interval, type Shortcut } from "../model.ts";
 import {
   type ElementOperation,

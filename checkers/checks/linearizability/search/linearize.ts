@@ -55,13 +55,18 @@ export const DEFAULT_LIMITS: Limits = {
  * assert.equal(linearizable, true);
  * assert.deepEqual(order, [1, 0, 2]);
  * ```
+ *
+ * @param isRefuted whether the operations are known to have no valid order, so
+ * that only the longest order is needed
  */
 export function linearize<State, Operation>(
   model: Model<State, Operation>,
   intervals: readonly Interval<Operation>[],
   limits: Limits = DEFAULT_LIMITS,
+  isRefuted = false,
 ): Linearization {
   const [transitions, operations] = numbered(model, intervals);
+  if (isRefuted) return search(transitions, operations, limits, false);
   const found = search(transitions, operations, limits);
   if (found.linearizable === true) return found;
   // A model without a lost state is never pruned, so a second search would

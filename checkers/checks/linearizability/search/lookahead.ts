@@ -8,6 +8,7 @@
  * @module
  */
 import { type DraftConfiguration } from "./configurations.ts";
+import { PrefixIndex } from "./prefix_index.ts";
 import { type Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, type Transitions } from "./transitions.ts";
 import { spendTime } from "../../../history/util/deadline.ts";
@@ -85,7 +86,10 @@ export class Lookahead {
    * For each state, the groups whose operation is possible only in that state.
    */
   readonly #onlyIn = new Map<number, Kind[]>();
-  /** The groups that may be possible in several states. */
+  /** The groups of reads that only a prefix of their text can lead to. */
+  readonly #textReads: [text: string, kind: Kind][] = [];
+  #readsByText: PrefixIndex<Kind> | undefined;
+  /** The other groups, which may be possible in any state. */
   readonly #anywhere: Kind[] = [];
   readonly #prospects: (Prospect | undefined)[] = [];
   /**
@@ -98,6 +102,7 @@ export class Lookahead {
    * that state.
    */
   readonly #results = new Map<number, number[]>();
+  #resultsByText: PrefixIndex<readonly number[]> | undefined;
 
   private constructor(transitions: Transitions, timeline: Timeline) {
     this.#transitions = transitions;
@@ -124,8 +129,12 @@ export class Lookahead {
       const kind = { operation, isPossibleIfLost, ended: finished, lastEnd };
       this.#kinds.set(operation, kind);
       const only = transitions.onlyIn(operation);
-      if (only === IMPOSSIBLE) this.#anywhere.push(kind);
-      else this.#onlyIn.getOrInsertComputed(only, () => []).push(kind);
+      const text = transitions.observedText(operation);
+      if (only !== IMPOSSIBLE) {
+        this.#onlyIn.getOrInsertComputed(only, () => []).push(kind);
+      } else if (text !== undefined && !isPossibleIfLost) {
+        this.#textReads.push([text, kind]);
+      } else this.#anywhere.push(kind);
     }
   }
 
@@ -139,7 +148,8 @@ export class Lookahead {
   ): Lookahead | undefined {
     if (transitions.lost === IMPOSSIBLE) return undefined;
     const outlook = new Lookahead(transitions, timeline);
-    return outlook.#anywhere.length > MAX_OPERATIONS ? undefined : outlook;
+    const count = outlook.#anywhere.length + outlook.#textReads.length;
+    return count > MAX_OPERATIONS ? undefined : outlook;
   }
 
   /**
@@ -221,12 +231,7 @@ export class Lookahead {
   #sourcesOf(operation: number): Sources {
     const known = this.#sources.get(operation);
     if (known !== undefined) return known;
-    const only = this.#transitions.onlyIn(operation);
-    const ids = only === IMPOSSIBLE
-      ? this.#results.entries().flatMap(([state, ids]) =>
-        this.#transitions.mayLeadTo(state, operation) ? ids : []
-      ).toArray()
-      : this.#results.get(only) ?? [];
+    const ids = this.#writersFor(operation);
     const { begins, ends } = this.#timeline;
     const sorted = ids.toSorted((a, b) => begins[a] - begins[b]);
     let last = -Infinity;
@@ -236,12 +241,36 @@ export class Lookahead {
     return sources;
   }
 
+  /** Returns the intervals that write a state that may lead to an operation. */
+  #writersFor(operation: number): readonly number[] {
+    const transitions = this.#transitions;
+    const only = transitions.onlyIn(operation);
+    if (only !== IMPOSSIBLE) return this.#results.get(only) ?? [];
+    const text = transitions.observedText(operation);
+    if (text === undefined) {
+      return this.#results.entries().flatMap(([state, ids]) =>
+        transitions.mayLeadTo(state, operation) ? ids : []
+      ).toArray();
+    }
+    this.#resultsByText ??= new PrefixIndex(
+      this.#results.entries().map(([state, ids]) =>
+        [transitions.textOf(state), ids] as const
+      ),
+    );
+    return this.#resultsByText.prefixesOf(text).flat();
+  }
+
   #prospect(state: number): Prospect {
     return this.#prospects[state] ??= this.#lookFrom(state);
   }
 
   #lookFrom(state: number): Prospect {
-    const kinds = [...this.#onlyIn.get(state) ?? [], ...this.#anywhere];
+    this.#readsByText ??= new PrefixIndex(this.#textReads);
+    const kinds = [
+      ...this.#onlyIn.get(state) ?? [],
+      ...this.#readsByText.startingWith(this.#transitions.textOf(state)),
+      ...this.#anywhere,
+    ];
     spendTime(kinds.length);
     let distinguishableUntil = -Infinity;
     const awaited: Kind[] = [];

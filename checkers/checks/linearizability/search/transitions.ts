@@ -41,6 +41,10 @@ export interface Transitions {
    * {@linkcode IMPOSSIBLE} if there is no single such state.
    */
   onlyIn(operation: number): number;
+  /** See {@linkcode Model.observedText}. */
+  observedText(operation: number): string | undefined;
+  /** Returns a state of a model with observed texts, or else `""`. */
+  textOf(state: number): string;
   /** The approximate memory used by the states, in bytes. */
   readonly bytes: number;
 }
@@ -116,6 +120,15 @@ export class ModelTransitions<State, Operation> implements Transitions {
       this.#states.at(state),
       this.#operations[operation],
     ) ?? true;
+  }
+
+  observedText(operation: number): string | undefined {
+    return this.#model.observedText?.(this.#operations[operation]);
+  }
+
+  textOf(state: number): string {
+    const text = this.#states.at(state);
+    return typeof text === "string" ? text : "";
   }
 
   isRead(operation: number): boolean {
