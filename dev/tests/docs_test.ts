@@ -602,6 +602,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "client-timeout",
     "data-dir",
     "inspect-wait",
+    "max-old-space-size", // V8
     "watch", // test runners
     "allow-read",
     "allow-write", // disks

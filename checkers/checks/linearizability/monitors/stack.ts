@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { Budget } from "../explain/budget.ts";
 import { minimize } from "../minimize.ts";
 import { type Interval, type Shortcut } from "../model.ts";
 import {
@@ -93,12 +92,16 @@ function describeShortage(leftovers: readonly Leftover[]): Shortcut {
   );
 }
 
+/** The total number of elements that the reduction of a conflict may examine. */
+const MAX_REDUCTION_WORK = 1_000_000;
+
 /** Reduces elements that cannot be nested to a few, and describes those. */
 function describeConflict(conflict: readonly Lifetime[]): Shortcut {
-  const budget = new Budget();
+  let work = 0;
   let smallest = conflict;
   minimize(conflict, (subset) => {
-    if (!budget.spend(subset.length)) return "unknown";
+    work += subset.length;
+    if (work >= MAX_REDUCTION_WORK) return "unknown";
     if (nest(subset).conflict === undefined) return false;
     smallest = subset;
     return true;
