@@ -81,7 +81,7 @@ for (
 }
 
 Deno.test(
-  "kafka: at most 5 messages per operation with five nodes under partitions",
+  "kafka: at most 4 messages per operation with five nodes under partitions",
   needs("slow"),
   async () => {
     const seeds = [2, 3, 4];
@@ -98,6 +98,6 @@ Deno.test(
       });
       total += figures.msgsPerOp;
     }
-    assert.ok(total / seeds.length <= 5, `${total / seeds.length}`);
+    assert.ok(total / seeds.length <= 4, `${total / seeds.length}`);
   },
 );

@@ -51,6 +51,8 @@ interface ReplicatedLogOptions<T> {
   readonly merge: (entries: readonly T[]) => T;
   /** Returns whether `apply` may receive a segment in place of its slots. */
   readonly accepts: (segment: T) => boolean;
+  /** Receives each new entry of another node that no peer has reported, once the log is ready. */
+  readonly onRead: (slot: number, entry: T) => void;
 }
 
 /**
@@ -58,6 +60,9 @@ interface ReplicatedLogOptions<T> {
  * incarnation, so that a node can recognize its own proposal.
  */
 type Chosen<T> = [proposal: string, entry: T];
+
+/** How a node has learned of an entry. */
+type Source = "own" | "read" | "reported";
 
 /**
  * A log whose entries all nodes apply in the same order. The first write to a
@@ -144,7 +149,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const chosen = await this.#slots.claim(slot, [incarnation, entry]);
     const isMine = chosen?.[0] === incarnation;
     if (isMine) this.#postponePoll();
-    this.#learn(slot, chosen && chosen[1]);
+    this.#learn(slot, chosen && chosen[1], isMine ? "own" : "read");
     return isMine ? slot : undefined;
   }
 
@@ -152,7 +157,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   onReport(slot: number, entry: T): void {
     const before = this.length;
     this.#reports++;
-    this.#learn(slot, entry, true);
+    this.#learn(slot, entry, "reported");
     if (this.length > before) this.#postponePoll();
     if (this.#early.size === 0) return;
     this.#gapTimer ??= this.node.after(this.#reportDelay, async () => {
@@ -166,9 +171,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     return Math.max(REORDERING, this.node.linKv.usualDelay / 2);
   }
 
-  #learn(slot: number, entry: T | null, isReported = false): void {
+  #learn(slot: number, entry: T | null, source: Source): void {
     if (slot < this.length || this.#early.has(slot)) return;
-    this.#early.set(slot, { entry, isReported });
+    if (source === "read" && entry !== null && this.isReady) {
+      this.options.onRead(slot, entry);
+    }
+    this.#early.set(slot, { entry, isReported: source === "reported" });
     this.#applyInOrder();
   }
 
@@ -301,7 +309,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const missing = range(this.length, end).filter((i) => !this.#early.has(i));
     const found = await this.#slots.readMany(missing);
     this.#roundTrips++;
-    for (const [slot, chosen] of found) this.#learn(slot, chosen && chosen[1]);
+    for (const [slot, chosen] of found) {
+      this.#learn(slot, chosen && chosen[1], "read");
+    }
     return found.size === missing.length;
   }
 

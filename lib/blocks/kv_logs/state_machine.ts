@@ -51,6 +51,8 @@ const HELP_DELAY = 20;
 const HELP_INTERVAL = 500;
 /** The fewest slots between two such checks. An idle writer starves no one. */
 const HELP_SLOTS = 2;
+/** The most slots of other writers that a writer passes on with its own. */
+const MAX_RELAYED = 16;
 /** The shortest timeout for a writer, in ms. */
 const MIN_TIMEOUT = 1000;
 /** How long a node avoids a writer that has timed out twice in a row, in ms. */
@@ -191,6 +193,8 @@ export class StateMachine<C, R> {
    * that peer.
    */
   readonly #unsent = new Map<string, Slot<C>[]>();
+  /** The latest slots that this node had to read, as its followers would too. */
+  readonly #unshared: Slot<C>[] = [];
   #sendTimer: Timer | undefined;
   /** The batches for which this node has asked for help. */
   #waiting: Batch<C>[] = [];
@@ -226,6 +230,9 @@ export class StateMachine<C, R> {
       merge: (slots) => merge(slots.flat()),
       // A segment merges all batches, so it cannot give the results of one.
       accepts: (batches) => !batches.some(([, n]) => this.#inFlight.has(n)),
+      onRead: (...slot) => {
+        if (this.#unshared.push(slot) > MAX_RELAYED) this.#unshared.shift();
+      },
     });
     // Commands are grouped twice: each node collects its own into a batch, and a
     // writer collects the batches of all nodes into a slot.
@@ -380,13 +387,14 @@ export class StateMachine<C, R> {
 
   /**
    * Reports a slot immediately to the peers that have batches in it, and later
-   * to the other peers.
+   * to the other peers. The slots of competing writers go along with it.
    */
   #share(slot: Slot<C>): void {
     const [, batches] = slot;
+    const slots = [...this.#unshared.splice(0), slot];
     for (const peer of this.#node.peers) {
       const unsent = this.#unsent.get(peer) ?? [];
-      unsent.push(slot);
+      unsent.push(...slots);
       this.#unsent.set(peer, unsent);
       const hasBatch = batches.some(([lane]) => lane.startsWith(`${peer}/`));
       if (hasBatch) this.#sendSlots(peer);
