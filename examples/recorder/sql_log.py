@@ -2,23 +2,24 @@
 
 Usage: python3 sql_log.py LOG.jsonl
 Check it with: glomers check LOG.jsonl --database sqlite --initial null
-For another database, change the driver, `connect` and the placeholders.
+For another database, change the driver and `connect`.
 """
 
 import itertools
 import json
 import random
-import sqlite3
+import sqlite3 as driver
 import sys
 import tempfile
 import threading
 import time
 
+MARK = "?" if driver.paramstyle == "qmark" else "%s"
 SQL = {
-    "SELECT": "SELECT value FROM kv WHERE id = :key",
-    "INSERT": "INSERT INTO kv VALUES (:key, :value) ON CONFLICT DO NOTHING",
-    "UPDATE": "UPDATE kv SET value = :value WHERE id = :key",
-    "DELETE": "DELETE FROM kv WHERE id = :key",
+    "SELECT": f"SELECT value FROM kv WHERE id = {MARK}",
+    "INSERT": f"INSERT INTO kv (value, id) VALUES ({MARK}, {MARK})",
+    "UPDATE": f"UPDATE kv SET value = {MARK} WHERE id = {MARK}",
+    "DELETE": f"DELETE FROM kv WHERE id = {MARK}",
 }
 folder = tempfile.TemporaryDirectory()
 numbers = itertools.count(1)  # No value may be written twice.
@@ -27,7 +28,7 @@ records = []
 
 def connect():
     # In autocommit mode, the driver sends no statement that the log would miss.
-    return sqlite3.connect(f"{folder.name}/test.db", isolation_level=None)
+    return driver.connect(f"{folder.name}/test.db", isolation_level=None)
 
 
 def execute(cursor, session, op, key=None):
@@ -36,11 +37,11 @@ def execute(cursor, session, op, key=None):
     record = {"session": session, "op": op, "key": key, "value": value}
     record["start_ns"] = time.monotonic_ns()
     try:
-        cursor.execute(SQL.get(op, op), record)
+        cursor.execute(SQL.get(op, op), [x for x in (value, key) if x is not None])
         record["rowcount"] = cursor.rowcount
         if op == "SELECT":
             record["rows"] = cursor.fetchall()
-    except sqlite3.Error as error:
+    except driver.Error as error:
         record["error"] = str(error)
     record["end_ns"] = time.monotonic_ns()
     records.append(record)
@@ -57,7 +58,7 @@ def client(session):
                 break
 
 
-connect().execute("CREATE TABLE kv (id INTEGER PRIMARY KEY, value INTEGER)")
+connect().cursor().execute("CREATE TABLE kv (id INTEGER PRIMARY KEY, value INTEGER)")
 threads = [threading.Thread(target=client, args=[session]) for session in range(3)]
 for thread in threads:
     thread.start()
