@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { canonicalJson, counted } from "@glomers/common";
+import { canonicalJson, counted, stringifyJson } from "@glomers/common";
 import { findingsOf } from "../findings/from_prose.ts";
 import { withoutOtherViolations } from "../findings/isolation_table.ts";
 import { type CheckResult } from "../findings/result.ts";
@@ -17,6 +17,7 @@ import {
   type Pair,
   pairs,
 } from "../history/history.ts";
+import { OBSERVATIONS, observationsOf } from "../history/observation.ts";
 import { show } from "../reading/formats/format.ts";
 import {
   stepsIn,
@@ -34,22 +35,22 @@ interface Habits {
   readonly hasRetries: boolean;
 }
 
-/** A committed transaction that may have read from an open one. */
+/** A committed transaction whose reads or writes may have seen an open one. */
 interface Reader extends Required<Pair> {
   /** The writes without a known writer that would explain its reads. */
   readonly needs: readonly TransactionStep[];
 }
 
-/** Returns the invocation of the first transaction that never listed its steps. */
-function firstOpen(history: History): Op | undefined {
+/** Returns the invocations of the transactions that never listed their steps. */
+function openIn(history: History): Op[] {
   const isUnlisted = ({ f, value }: Op): boolean =>
     f === "txn" && Array.isArray(value) && value.length === 0;
-  if (!history.some(isUnlisted)) return undefined;
-  let first: Op | undefined;
+  if (!history.some(isUnlisted)) return [];
+  const open: Op[] = [];
   forEachPair(history, ({ invoke, complete }) => {
-    if (complete === undefined && isUnlisted(invoke)) first ??= invoke;
+    if (complete === undefined && isUnlisted(invoke)) open.push(invoke);
   });
-  return first;
+  return open;
 }
 
 /** Returns the writes whose effects a step has read. */
@@ -120,9 +121,45 @@ function readersAfter(
     const needs = stepsIn(complete.value)
       .flatMap((step) => writesSeenBy(step, isList))
       .filter(isPossible);
-    return needs.length > 0 ? [{ invoke, complete, needs }] : [];
+    const hasFoundRows = observationsOf(invoke).length > 0;
+    return needs.length > 0 || hasFoundRows
+      ? [{ invoke, complete, needs }]
+      : [];
   });
 }
+
+/**
+ * Checks whether values continue the integers that a test writes, as the versions
+ * of the recorder do. Any other value may as well be garbage.
+ */
+function continueVersions(
+  writes: readonly TransactionStep[],
+  history: History,
+  openCount: number,
+): boolean {
+  let [lowest, highest, longest] = [1, 0, 1];
+  for (const op of history) {
+    const steps = stepsIn(op.value);
+    longest = Math.max(longest, steps.length);
+    for (const [name, , value] of steps) {
+      if (name === "r" || typeof value !== "number") continue;
+      lowest = Math.min(lowest, value);
+      highest = Math.max(highest, value);
+    }
+  }
+  const limit = highest + writes.length + openCount * longest;
+  return writes.every(([, , value]) =>
+    typeof value === "number" && Number.isInteger(value) && value >= lowest &&
+    value <= limit
+  );
+}
+
+/** Returns the line that completes a transaction in the standard format. */
+const completion = (
+  { process }: Op,
+  type: Op["type"],
+  value: readonly TransactionStep[],
+): string => stringifyJson({ type, process, f: "txn", value });
 
 function describeAssumed(writes: readonly TransactionStep[]): string {
   const named = writes.slice(0, MAX_NAMED)
@@ -130,10 +167,7 @@ function describeAssumed(writes: readonly TransactionStep[]): string {
   const more = writes.length - named.length;
   return "The history ends during transactions whose steps are unknown. It is " +
     `valid only if they wrote ${named.join(", ")}` +
-    `${
-      more > 0 ? ` and ${counted(more, "more value")}` : ""
-    }, which is assumed. ` +
-    "To check those reads, let the test finish its transactions.";
+    `${more > 0 ? ` and ${counted(more, "more value")}` : ""}.`;
 }
 
 const withChanges = (
@@ -145,8 +179,9 @@ const withChanges = (
   );
 
 /**
- * Returns Valid if the history is valid with some steps of the open transactions,
- * and Invalid only if it is so without every read that they may have affected.
+ * Returns Valid if the history is valid once the open transactions have written the
+ * test's next versions, and Invalid only if it is so without every read and every
+ * count of rows that they may have affected.
  */
 export function checkWithOpenTransactions(
   history: History,
@@ -154,7 +189,8 @@ export function checkWithOpenTransactions(
   habits: Habits,
 ): CheckResult {
   const result = check(history);
-  const open = firstOpen(history);
+  const allOpen = openIn(history);
+  const [open] = allOpen;
   if (open === undefined) return result;
   const readers = readersAfter(open, history, habits);
   if (readers.length === 0) return result;
@@ -164,38 +200,53 @@ export function checkWithOpenTransactions(
   const certain = check(withChanges(
     history,
     new Map(
-      readers.map((
-        { invoke, complete },
-      ) => [complete.index, { type: "info", value: invoke.value }]),
+      readers.map(({ invoke, complete, needs }): [number, Partial<Op>] =>
+        needs.length > 0
+          ? [complete.index, { type: "info", value: invoke.value }]
+          : [invoke.index, { [OBSERVATIONS]: [] }]
+      ),
     ),
   ));
   if (certain.valid === false) return certain;
 
-  const writes = new Map(
-    readers.flatMap(({ needs }) => needs).filter(([, , value]) =>
-      value !== null
-    )
-      .map((write) => [canonicalJson(write), write]),
-  );
-  if (writes.size > 0) {
-    const explained = check(
-      withChanges(
-        history,
-        new Map([[open.index, { value: [...writes.values()] }]]),
-      ),
+  const writes = [
+    ...new Map(
+      readers.flatMap(({ needs }) => needs)
+        .filter(([, , value]) => value !== null)
+        .map((write) => [canonicalJson(write), write]),
+    ).values(),
+  ];
+  const explained = writes.length > 0 &&
+    check(withChanges(history, new Map([[open.index, { value: writes }]])));
+  const ask = (text: string): CheckResult =>
+    unknownResult(
+      "ambiguous-input",
+      "The history is invalid unless an open transaction explains it",
+      `${text} If no open transaction committed, append these lines to the ` +
+        `history: ${
+          allOpen.map((op) => completion(op, "fail", [])).join(" ")
+        } It is then invalid: ${findingsOf(result).at(0)?.details[0] ?? ""}`,
+      [open.index],
     );
-    if (explained.valid === true) {
-      const note = describeAssumed([...writes.values()]);
-      const notes = [...explained.notes ?? [], note];
-      return withoutOtherViolations({ ...explained, notes });
-    }
+  if (!explained || explained.valid !== true) {
+    return ask(
+      "The history ends during a transaction whose steps are unknown, and which " +
+        "may have written or deleted what another one found. Let the test finish " +
+        "its transactions.",
+    );
   }
-  return unknownResult(
-    "ambiguous-input",
-    "The history is invalid unless an open transaction explains a read",
-    "The history ends during a transaction whose steps are unknown, and which may " +
-      "have written or deleted what another one read. Let the test finish its " +
-      `transactions. ${findingsOf(result).at(0)?.details[0] ?? ""}`,
-    [open.index],
-  );
+  if (!continueVersions(writes, history, allOpen.length)) {
+    return ask(
+      `${
+        describeAssumed(writes)
+      } Unlike the test's next versions, such values ` +
+        `may be garbage. To confirm the writes, append this line: ${
+          completion(open, "info", writes)
+        }`,
+    );
+  }
+  const note = `${describeAssumed(writes)} These are among the test's next ` +
+    "versions. To check those reads, let the test finish its transactions.";
+  const notes = [...explained.notes ?? [], note];
+  return withoutOtherViolations({ ...explained, notes });
 }

@@ -138,6 +138,33 @@ Deno.test("an open transaction excuses no value that another key or transaction 
   assert.notEqual(await verdictOn([...retry, ...aborted, ...readsX(4)]), false);
 });
 
+Deno.test("a value that is not among the test's next versions is a question, with a line for each answer", async () => {
+  for (const garbage of [999, -4, 3.5, "4", [3, 3]]) {
+    const events = [...written, OPEN, ...whole(2, "ok", ["r", "x", garbage])]
+      .map((event, time) => ({ ...event, time }));
+    const history = await readHistory(chunksOf(jsonLines(events)));
+    const { valid, findings } = check(history, "rw-register");
+    assert.equal(valid, "unknown");
+    const lines = `${findings?.[0].details}`.match(/\{"type".*?\}/g) ?? [];
+    const verdicts = lines.map((line) =>
+      verdictOn([...events, JSON.parse(line)])
+    );
+    assert.deepEqual(await Promise.all(verdicts), [true, false]);
+  }
+});
+
+Deno.test("an INSERT is not blamed for a row that an open transaction may have deleted", async () => {
+  const inserts = (value: number) => [begin(0), {
+    ...end(0, "ok"),
+    value: [{ f: "insert", key: "x", value, if_absent: true, rows_by_key: 1 }],
+  }];
+  assert.equal(
+    await verdictOn([...inserts(1), OPEN, ...inserts(2)]),
+    "unknown",
+  );
+  assert.equal(await verdictOn([...inserts(1), ...inserts(2), OPEN]), false);
+});
+
 Deno.test("a write that is assumed is named", async () => {
   const notesAfter = async (value: number) => {
     const events = [...written, OPEN, ...whole(2, "ok", ["r", "x", value])];
