@@ -55,6 +55,125 @@ Deno.test("a duplicate key, a double delete and a revived row are invalid", asyn
   assert.equal(await verdictOn(insert, update, remove, insert), true);
 });
 
+const upsert: Body = (t) => t.write("x");
+const LEVELS = [
+  "read-uncommitted",
+  "read-committed",
+  "causal",
+  "snapshot-isolation",
+  "repeatable-read",
+  "serializable",
+  "strong-session-serializable",
+  "strong-snapshot-isolation",
+  "strict-serializable",
+];
+
+/** Returns the levels at which the rounds have a verdict. */
+async function levelsWith(
+  verdict: boolean,
+  ...rounds: (Body | Body[])[]
+): Promise<string[]> {
+  // A dependency on another key keeps the weak levels from being vacuous.
+  const text = await record(
+    (t) => t.insert("y"),
+    (t) => t.read("y", 1),
+    ...rounds,
+  );
+  const history = await readHistory(chunksOf(text));
+  return LEVELS.filter((level) =>
+    check(history, "rw-register", { consistencyModels: [level] }).valid ===
+      verdict
+  );
+}
+
+Deno.test("a duplicate key and a double delete are invalid at every level, whatever follows", async () => {
+  const insertsTwice: Body = (t) => [insert(t), insert(t), remove(t)];
+  for (
+    const rounds of [
+      [insert, insert],
+      [[insert, insert], remove],
+      [insert, remove, insert, insert],
+      [insertsTwice],
+      [insert, remove, remove],
+      [insert, [remove, remove], insert],
+    ]
+  ) assert.deepEqual(await levelsWith(false, ...rounds), LEVELS);
+});
+
+Deno.test("a key may be inserted again after any delete that may have committed first", async () => {
+  const timesOut: Body = (t) => {
+    remove(t);
+    throw new Error("timeout");
+  };
+  const replaces: Body = (t) => [remove(t), insert(t)];
+  for (
+    const rounds of [
+      [insert, [insert, remove]],
+      [insert, timesOut, insert],
+      [insert, replaces, replaces, remove, upsert, remove],
+    ]
+  ) assert.deepEqual(await levelsWith(true, ...rounds), LEVELS);
+});
+
+Deno.test("a revived row is exposed by real time, or by a delete that read what it removed", async () => {
+  assert.deepEqual(
+    await levelsWith(false, insert, remove, update),
+    ["strong-snapshot-isolation", "strict-serializable"],
+  );
+  const takes: Body = (t) => [t.read("x", 2), remove(t)];
+  assert.deepEqual(
+    await levelsWith(false, insert, takes, update),
+    LEVELS.slice(LEVELS.indexOf("snapshot-isolation")),
+  );
+});
+
+Deno.test("a write that needs a row from before the test is a question with both answers", async () => {
+  for (const write of [update, remove]) {
+    const text = await record(
+      (t) => t.insert("y"),
+      (t) => t.read("y", 1),
+      write,
+    );
+    const { valid, answers } = await resultOf(text);
+    assert.equal(valid, "unknown");
+    assert.deepEqual(answers?.map(({ flags }) => flags.join(" ")), [
+      "--initial null",
+      "--initial any",
+    ]);
+    assert.equal((await resultOf(text, { initial: null })).valid, false);
+    assert.equal((await resultOf(text, { initial: "any" })).valid, true);
+  }
+  assert.equal(await verdictOn([update, upsert]), true);
+  assert.equal(
+    await verdictOn(update, (t) => t.search(["x", "y"], [["x", 1], ["y", 0]])),
+    true,
+  );
+});
+
+Deno.test("search keeps both rows of a duplicate key", async () => {
+  const finds = (...versions: number[]): Body => (t) =>
+    t.search(["x"], versions.map((version) => ["x", version]));
+  assert.equal(await verdictOn(insert, finds(1, 1)), false);
+  assert.equal(await verdictOn(insert, finds(1)), true);
+});
+
+Deno.test("a delete that changed no row is evidence in a test that only upserts, and so are later ones", async () => {
+  assert.equal(await verdictOn(upsert, missed(remove)), false);
+  assert.equal(await verdictOn(upsert, missed(remove, false)), true);
+  assert.equal(await verdictOn(missed(remove), upsert, remove, remove), false);
+  assert.equal(await verdictOn(missed(remove), upsert, remove), true);
+});
+
+Deno.test("a savepoint keeps the count of a write that found no row, unless it undoes the reason", async () => {
+  const undone = (...bodies: Body[]): Body => (t) =>
+    t.savepoint((rolledBack) => {
+      for (const body of bodies) body(t);
+      return Promise.resolve(rolledBack());
+    });
+  assert.equal(await verdictOn(insert, undone(missed(update))), false);
+  assert.equal(await verdictOn(insert, undone(remove, missed(update))), true);
+});
+
 Deno.test("a count of 0 is evidence only if the key was the only condition", async () => {
   assert.equal(await verdictOn(insert, missed(update)), false);
   assert.equal(await verdictOn(insert, remove, missed(insert)), false);
@@ -131,6 +250,19 @@ Deno.test("write skew on rows that start with NULL is unknown, with the remedy",
   assert.equal(await verdictOn([leaves(0), adoptsChild]), "unknown");
 });
 
+Deno.test("a job that starts with NULL and is taken twice is unknown, unless no row existed", async () => {
+  const looks: Body = (t) => t.read("x", null);
+  const takes: Body = (t) => [looks(t), remove(t)];
+  const twice = await record([takes, takes]);
+  for (const options of [{}, { initial: "any" }]) {
+    const { valid, answers } = await resultOf(twice, options);
+    assert.equal(valid, "unknown");
+    assert.deepEqual(answers?.[0].flags, ["--initial", "null"]);
+  }
+  assert.equal((await resultOf(twice, { initial: null })).valid, true);
+  assert.equal(await verdictOn([takes, looks], looks), true);
+});
+
 Deno.test("a log of SQL statements is not doubted for rows that start with NULL", async () => {
   // A transaction that changed no row has no steps, like a recorder's invocation.
   const log = `start_ms,end_ms,session,txn_id,op,key,value,rows_affected
@@ -186,6 +318,16 @@ Deno.test("the TypeScript recorder compares keys by value, and refuses others at
   assert.deepEqual(stepsIn(dated), [["r", "1970-01-01T00:00:00.000Z", 1]]);
 });
 
+/** Runs a program that writes a history to the file that its argument names. */
+function recordInPython(program: string): string {
+  using folder = folderWith({});
+  const path = `${folder.path}/history.jsonl`;
+  const args = ["-B", "-c", program, path];
+  const { status, stderr } = spawnSync("python3", args, { cwd: EXAMPLES });
+  assert.equal(status, 0, `${stderr}`);
+  return Deno.readTextFileSync(path);
+}
+
 const PYTHON = `
 import datetime, decimal, sys, uuid
 from recorder import Recorder, plain
@@ -208,15 +350,63 @@ assert plain(at("2030-01-02T10:00+01:00")) == plain(at("2030-01-02T09:00+00:00")
 assert plain(datetime.date(2030, 1, 2)) == "2030-01-02"
 `;
 
+const PYTHON_EVIDENCE = `
+import sys
+from recorder import Recorder
+
+def run(t):
+    t.search([1, 2], [(1, 5), (1, None), (2, 6)])
+    with t.savepoint() as rolled_back:
+        t.delete(3)
+        t.unchanged(3, by_key=True)
+        rolled_back()
+    t.delete(2)
+
+assert Recorder(sys.argv[1]).transact(0, run)
+`;
+
+Deno.test(
+  "the Python recorder keeps both rows of a key, and the counts of deletes",
+  needs("python3", "slow"),
+  () => {
+    assert.deepEqual(stepsIn(recordInPython(PYTHON_EVIDENCE)), [
+      ["r", 1, [5, null]],
+      ["r", 2, 6],
+      { f: "delete", key: 3, value: null, rows_by_key: 0 },
+      { f: "delete", key: 2, value: null, rows_by_key: 1 },
+    ]);
+  },
+);
+
+/** Runs an example with a driver whose connections have only the methods of PEP 249. */
+const withDbApiOnly = (example: string): string => `
+import runpy, sqlite3, types
+def connect(*arguments, real=sqlite3.connect, **options):
+    c = real(*arguments, **options)
+    return types.SimpleNamespace(cursor=c.cursor, commit=c.commit, rollback=c.rollback, close=c.close)
+sqlite3.connect = connect
+runpy.run_path("${example}")
+`;
+
+Deno.test(
+  "the Python examples need only DB-API",
+  needs("python3", "slow"),
+  async () => {
+    const text = recordInPython(withDbApiOnly("transactions.py"));
+    assert.doesNotMatch(text, /"info"/);
+    assert.equal((await resultOf(text)).valid, true);
+    const log = await readHistory(
+      chunksOf(recordInPython(withDbApiOnly("sql_log.py"))),
+      { map: ["database=sqlite", "transaction=none"] },
+    );
+    assert.equal(check(log, "rw-register", { initial: null }).valid, true);
+  },
+);
+
 Deno.test(
   "the Python recorder notes the same keys and counts",
   needs("python3", "slow"),
   () => {
-    using folder = folderWith({});
-    const path = `${folder.path}/history.jsonl`;
-    const args = ["-B", "-c", PYTHON, path];
-    const { status, stderr } = spawnSync("python3", args, { cwd: EXAMPLES });
-    assert.equal(status, 0, `${stderr}`);
-    assert.deepEqual(stepsIn(Deno.readTextFileSync(path)), STEPS);
+    assert.deepEqual(stepsIn(recordInPython(PYTHON)), STEPS);
   },
 );

@@ -167,8 +167,8 @@ const missed = "1 insert x a 1., 2 update x b 0.";
 
 /** The verdicts at the `LEVELS`, a script, and the `--map` entries. */
 const SQL: [verdicts: string, script: string, ...map: string[]][] = [
-  ["++???", twice],
-  ["++---", twice, "insert.exists=fail"],
+  ["?????", twice],
+  ["-----", twice, "insert.exists=fail"],
   ["+++++", twice, "insert.exists=ok"],
   ["++++?", missed],
   ["++++-", missed, "update.0=absent"],
@@ -177,8 +177,8 @@ const SQL: [verdicts: string, script: string, ...map: string[]][] = [
     "+++++",
     "1 update x a 1., 2 delete x - 1., 3 update x b 0., 4 insert x c 1, 4 delete x - 1.",
   ],
-  ["++---", "1 insert x a 1., 2 delete x - 1., 3 delete x - 1.", "rows=rows"],
-  ["++---", "2 delete x - 1., 3 delete x - 1.", "rows=rows"],
+  ["-----", "1 insert x a 1., 2 delete x - 1., 3 delete x - 1.", "rows=rows"],
+  ["-----", "2 delete x - 1., 3 delete x - 1.", "rows=rows"],
   [
     "++++-",
     "1 insert x a 1., 2 upsert x b 1., 3 delete x - 1., 4 update x c 1.",

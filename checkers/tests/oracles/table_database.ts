@@ -32,6 +32,8 @@ export interface TableWorkload {
   readonly filled?: number;
   /** The probability that a COMMIT times out. */
   readonly timeouts?: number;
+  /** Whether a commit fails if another one has created or removed a row that it writes. */
+  readonly hasPrimaryKey?: boolean;
   readonly verbs?: readonly TableStatement["op"][];
 }
 
@@ -74,6 +76,7 @@ export function runTable(workload: TableWorkload): TableTransaction[] {
     yield;
     const visible = level === "read-committed" ? table : [...table];
     const written = new Map<number, Version>();
+    const existed = new Map<number, boolean>();
     const statements: TableStatement[] = [];
     for (let i = random.integer(MAX_STATEMENTS); i >= 0; i--) {
       const [op, key] = [random.pick(verbs), random.integer(keys)];
@@ -85,15 +88,20 @@ export function runTable(workload: TableWorkload): TableTransaction[] {
         const applies = op === "UPSERT" ||
           (op === "INSERT") === (found === undefined);
         const value = op === "DELETE" ? null : time;
+        if (applies) existed.getOrInsert(key, found !== undefined);
         if (applies) written.set(key, { value: value ?? undefined });
         statements.push({ op, key, value, rows: Number(applies), time });
       }
       yield;
     }
-    const hasConflict = statements.some(({ key }) =>
-      visible[key] !== table[key] &&
-      (level === "serializable" || written.has(key))
+    const breaksKey = workload.hasPrimaryKey && existed.entries().some(
+      ([key, exists]) => exists !== (table[key].value !== undefined),
     );
+    const hasConflict = breaksKey ||
+      statements.some(({ key }) =>
+        visible[key] !== table[key] &&
+        (level === "serializable" || written.has(key))
+      );
     const isLost = random.chance(timeouts);
     if (!hasConflict && (!isLost || random.chance(0.5))) {
       for (const [key, version] of written) table[key] = version;

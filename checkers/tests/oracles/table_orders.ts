@@ -57,18 +57,20 @@ export function tableCase(seed: string): TableCase {
   const model = random.pick(MODELS);
   const startsEmpty = random.chance(0.5);
   const possible = log.filter(({ outcome }) => outcome !== "fail");
-  const isValid = Array.from(
+  const starts = Array.from(
     { length: startsEmpty ? 1 : 2 ** keys },
     (_, bits): Table =>
       Array.from({ length: keys }, (_, key) => ({
         exists: (bits >> key) % 2 === 1 && !wasMissing(possible, key),
         value: null,
       })),
-  ).some((start) =>
-    model === "read-committed"
-      ? isReadCommitted(possible, start)
-      : hasOrder(possible, start, model)
   );
+  const isValid = starts.some((start) => keepsPrimaryKey(possible, start)) &&
+    starts.some((start) =>
+      model === "read-committed"
+        ? isReadCommitted(possible, start)
+        : hasOrder(possible, start, model)
+    );
   return { log, level, model, startsEmpty, isValid };
 }
 
@@ -117,6 +119,27 @@ function seesCommitted(
   return outcome === "info" || statements.every((statement, i) => {
     seen.push(statements.slice(0, i).reduce(apply, start));
     return seen.some((table) => fits(statement, table[statement.key]));
+  });
+}
+
+/** Checks that no row was created, or removed, more often than the reverse allows. */
+function keepsPrimaryKey(log: Log, start: Table): boolean {
+  return start.every(({ exists }, key) => {
+    let [fewest, most] = [Number(exists), Number(exists)];
+    for (const { outcome, statements } of log) {
+      const verbs = statements.filter((s) => s.key === key && s.rows === 1)
+        .map(({ op }) => op);
+      if (verbs.length === 0) continue;
+      const after = Number(verbs.at(-1) !== "DELETE");
+      const before = verbs[0] === "UPSERT"
+        ? [0, 1]
+        : [Number(verbs[0] !== "INSERT")];
+      const changes = before.map((rows) => after - rows);
+      if (outcome === "info") changes.push(0);
+      fewest += Math.min(...changes);
+      most += Math.max(...changes);
+    }
+    return fewest <= 1 && most >= 0;
   });
 }
 

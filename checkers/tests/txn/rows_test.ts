@@ -80,6 +80,7 @@ for (const level of TABLE_LEVELS) {
       keys: 10,
       sessions: 6,
       timeouts: 0.03,
+      hasPrimaryKey: true,
     });
     assert.equal((await checkLog(tableLog(log), level, null)).valid, true);
   });

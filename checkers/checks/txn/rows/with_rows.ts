@@ -20,6 +20,7 @@ import { isSolvable, RowCheck } from "./check_rows.ts";
 import { type Start, type Table, tableOf } from "./table.ts";
 import { type CheckResult } from "../../../findings/result.ts";
 import { implies } from "../../dependencies/consistency_models.ts";
+import { primaryKeyResult } from "./primary_key.ts";
 import { surplusResult } from "./results.ts";
 
 /** The models whose proof settles a weaker one that has no decision procedure. */
@@ -120,7 +121,10 @@ export function withRows(
       const named = inserted.size > 0 && check(txns, model, recheck, inserted);
       if (named && named.result.valid === false) return named;
     }
-    if (result.valid !== true) return { result, counts };
+    const failure = result.valid === false
+      ? result
+      : primaryKeyResult(txns, model, table, start) ?? result;
+    if (failure.valid !== true) return { result: failure, counts };
     const isSettled = reads.valid === true ||
       isSolvable(model) && (isRelated || !hasNoDependencies(reads));
     if (!isSettled) return { result: reads, counts };
