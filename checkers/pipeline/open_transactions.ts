@@ -237,12 +237,10 @@ export function checkWithOpenTransactions(
   }
   if (!continueVersions(writes, history, allOpen.length)) {
     return ask(
-      `${
-        describeAssumed(writes)
-      } Unlike the test's next versions, such values ` +
-        `may be garbage. To confirm the writes, append this line: ${
-          completion(open, "info", writes)
-        }`,
+      describeAssumed(writes) +
+        " Unlike the test's next versions, such values may be garbage. To " +
+        "confirm the writes, append this line: " +
+        completion(open, "info", writes),
     );
   }
   const note = `${describeAssumed(writes)} These are among the test's next ` +
