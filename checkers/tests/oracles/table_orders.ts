@@ -131,7 +131,7 @@ function keepsPrimaryKey(log: Log, start: Table): boolean {
         .map(({ op }) => op);
       if (verbs.length === 0) continue;
       const after = Number(verbs.at(-1) !== "DELETE");
-      const before = verbs[0] === "UPSERT"
+      const before = verbs[0] === "UPSERT" || outcome === "info"
         ? [0, 1]
         : [Number(verbs[0] !== "INSERT")];
       const changes = before.map((rows) => after - rows);

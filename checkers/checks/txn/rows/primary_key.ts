@@ -55,15 +55,16 @@ function changesOf(
   for (const statement of statements) {
     const { txn, written } = statement;
     if (written === undefined) continue;
-    const before = existenceBefore(statement);
+    // The results of an indeterminate transaction are not checked.
+    const isCommitted = status[txn] === Status.ok;
+    const before = isCommitted ? existenceBefore(statement) : undefined;
     const after = existenceAfter(statement);
     const own = changes.at(-1);
     if (own?.txn !== txn) {
       changes.push({ txn, before, after });
       continue;
     }
-    const isRepeated = before === !after && own.after === after;
-    if (isRepeated && status[txn] === Status.ok) {
+    if (before === !after && own.after === after) {
       return { isCreation: !before, txns: [txn] };
     }
     own.after = after;
@@ -76,12 +77,12 @@ function firstExcess(
   changes: readonly Change[],
   isCreation: boolean,
   existsAtFirst: boolean,
-  { status, ops, invocations }: Transactions,
+  { ops, invocations }: Transactions,
   hasExactOrder: boolean,
 ): Excess | undefined {
   const certain = changes
-    .filter(({ txn, before, after }) =>
-      status[txn] === Status.ok && before === !isCreation &&
+    .filter(({ before, after }) =>
+      before === !isCreation &&
       after === isCreation
     )
     .sort((a, b) => ops[a.txn].index - ops[b.txn].index);
