@@ -1,8 +1,8 @@
 /**
  * Parses EDN as Clojure prints it. Keywords and symbols become strings, lists
- * and sets become arrays, and maps become objects. Tags are dropped, so a
- * record becomes a plain object. Integers that are too large for a number
- * become bigints. Ratios and `##NaN` become strings.
+ * become arrays, sets become sorted arrays, and maps become objects. Tags are
+ * dropped, so a record becomes a plain object. Integers that are too large for
+ * a number become bigints. Ratios and `##NaN` become strings.
  *
  * The edn-data package is unsuitable for long, streamed and possibly truncated
  * histories. It is several times slower, requires the whole text at once, and
@@ -13,14 +13,15 @@
  * @module
  */
 import {
+  canonicalJson,
   MAX_DEPTH,
   NestingError,
   sameJson,
-  stringifyJson,
 } from "@glomers/common";
 import { describeDuplicate } from "./json/duplicate_keys.ts";
 import { setOwnField } from "./building.ts";
 import { LONG_RECORD, show } from "./format.ts";
+import { asSet } from "./sets.ts";
 
 /** A syntax error in EDN. */
 export class EdnError extends Error {
@@ -224,9 +225,10 @@ export class EdnReader {
     this.#unverified = undefined;
   }
 
-  #skim(closing: number): void {
+  #skim(closing: number): [] {
     this.#enter();
     while (this.#hasNext(closing)) this.read();
+    return [];
   }
 
   /**
@@ -250,7 +252,7 @@ export class EdnReader {
     return false;
   }
 
-  #sequence(closing: number): unknown {
+  #sequence(closing: number): unknown[] {
     if (this.#isSkimming) return this.#skim(closing);
     this.#enter();
     // Collect the items on a shared stack and then copy them into an array of
@@ -297,7 +299,7 @@ export class EdnReader {
     const form = this.read();
     if (typeof form === "string") return form;
     if (typeof form !== "object") return `${form}`;
-    const key = stringifyJson(form);
+    const key = canonicalJson(form);
     if (key.length > MAX_KEY_GROWTH * (this.position - begin)) {
       throw new EdnLimitError("maps are nested too deeply as keys", begin);
     }
@@ -339,7 +341,7 @@ export class EdnReader {
     switch (next) {
       case OPEN_BRACE:
         this.position++;
-        return this.#sequence(CLOSE_BRACE);
+        return asSet(this.#sequence(CLOSE_BRACE));
       case QUOTE:
         this.position++;
         return this.#string(true);

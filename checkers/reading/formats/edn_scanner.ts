@@ -9,6 +9,7 @@
 import { copyOf, detached, Field, setStandardField } from "./building.ts";
 import { EdnError, EdnReader } from "./edn.ts";
 import { LONG_RECORD } from "./format.ts";
+import { asSet } from "./sets.ts";
 
 /** The character codes that the scanner distinguishes. */
 const enum Char {
@@ -168,7 +169,8 @@ export class EdnScanner {
       return this.#record(depth);
     }
     this.#at++;
-    return this.#sequence(Char.CloseBrace, depth);
+    const elements = this.#sequence(Char.CloseBrace, depth);
+    return elements && asSet(elements);
   }
 
   /** Reads a tagged map, such as `#jepsen.history.Op{...}`. */

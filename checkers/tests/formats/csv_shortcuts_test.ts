@@ -6,6 +6,7 @@ import fc from "@glomers/test-support/fast-check";
 import { copyJson } from "@glomers/common";
 import { csv } from "../../reading/formats/csv/csv.ts";
 import { CellReader } from "../../reading/formats/csv/cell_reader.ts";
+import { RowSplitter } from "../../reading/formats/csv/csv_rows.ts";
 import { parsePython } from "../../reading/formats/csv/python.ts";
 import { HistoryError } from "../../reading/formats/format.ts";
 import { trials } from "@glomers/test-support";
@@ -50,10 +51,14 @@ function outcomeOf(read: () => unknown): unknown {
   }
 }
 
+const trimmed = (
+  [name, value]: [string, unknown],
+): unknown[] => [name, typeof value === "string" ? value.trim() : value];
+
 function recordsIn(chunks: readonly string[]): unknown[] {
   const records: unknown[] = [];
   const reader = csv.reader((record, line) =>
-    records.push([line, Object.entries(record)])
+    records.push([line, Object.entries(record).map(trimmed)])
   );
   for (const chunk of chunks) reader.add(chunk);
   reader.end();
@@ -87,6 +92,34 @@ function expectedRecords(body: string, delimiter: string): unknown[] {
   return records;
 }
 
+/** Returns the untrimmed cells of each row. */
+function cellsIn(body: string, delimiter: string): string[][] {
+  const splitter = new RowSplitter(body, true, delimiter, body.length + 1);
+  const rows: string[][] = [];
+  for (let row; (row = splitter.next(1)) !== undefined;) {
+    const cells = [...row.cells];
+    for (const { position, text } of row.spaced ?? []) cells[position] = text;
+    rows.push(cells);
+  }
+  return rows;
+}
+
+Deno.test("csv: the spaces of every cell are found as by Papa Parse", () => {
+  fc.assert(
+    fc.property(
+      textOf([...",\n a\u00a0", ',"a"" ",', '," \n",'], 14),
+      (body) => {
+        const parser = new Papa.Parser({ delimiter: ",", newline: "\n" });
+        assert.deepEqual(
+          cellsIn(`${body}\n`, ","),
+          parser.parse(body || '""', 0, false).data,
+        );
+      },
+    ),
+    trials(200),
+  );
+});
+
 Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", () => {
   const bodies = textOf(
     [...',,,\n\n "a1→\u00a0', ',"a""b"', ',"a,\nb"', ",,,"],
@@ -96,7 +129,8 @@ Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", ()
   fc.assert(
     fc.property(bodies, delimiters, fc.nat(20), (text, delimiter, cut) => {
       const body = text.replaceAll(",", delimiter);
-      const header = `${NAMES.join(delimiter)}\n`;
+      // A padded header makes the reader trim every cell that has no quotes.
+      const header = `${NAMES.join(` ${delimiter}`)}\n`;
       assert.deepEqual(
         outcomeOf(() =>
           recordsIn([header, body.slice(0, cut), body.slice(cut)])

@@ -152,3 +152,60 @@ Deno.test("csv: a time of day without a date is rejected with an explanation", a
   const rows = "client,f,value,start,end\n0,write,1,10:00:00,10:00:01\n";
   await wording.rejects(t, readText(rows), refusalAt(2));
 });
+
+/** Returns the key and the value of a table's only write. */
+async function writtenIn(row: string, header = "process,type,f,key,value") {
+  const { history: [event] } = await readText(`${header}\n${row}\n`);
+  return [Reflect.get(event, "key"), event.value];
+}
+
+Deno.test("csv: spaces belong to a text, unless they align the table", async () => {
+  for (
+    const [cells, expected] of [
+      ['"a "," b"""', ["a ", ' b"']],
+      ["a , b", ["a ", " b"]],
+      ['"1 "," "', ["1 ", " "]],
+      ['a," 1 "', ["a", 1]],
+      [" a, 1", ["a", 1]],
+      ["a, ", ["a", null]],
+    ] as const
+  ) assert.deepEqual(await writtenIn(`0,invoke,write,${cells}`), expected);
+  assert.deepEqual(await writtenIn('0, invoke, write, a," b"'), ["a", " b"]);
+  assert.deepEqual(
+    await writtenIn("0,invoke,write,a  ,b", "process,type,f  ,key,value"),
+    ["a", "b"],
+  );
+});
+
+// cspell:ignore frozenset dtype
+Deno.test("csv: the cells that pandas writes are read", async () => {
+  const valueOf = (cell: string) => writtenIn(`0,invoke,write,k,"${cell}"`);
+  for (
+    const [cell, expected] of [
+      ["{0: 10, None: 1, (1, 2): 3}", { 0: 10, null: 1, "[1,2]": 3 }],
+      ["[np.int64(1), np.float64(2.5), np.str_('a')]", [1, 2.5, "a"]],
+      ["[np.True_, np.float64(nan), <NA>, NaT]", [true, null, null, null]],
+      ["[[ 1 20]\n [ 3  4]]", [[1, 20], [3, 4]]],
+      ["['a' 'b']", ["a", "b"]],
+      ["[array([1, 2], dtype=int32)]", [[1, 2]]],
+      ["[{8, 1}, frozenset({'b', 'a'}), set()]", [[1, 8], ["a", "b"], []]],
+      ["[b'x', inf, UUID('1-2'), '\\U000e0001']", [
+        "b'x'",
+        "inf",
+        "1-2",
+        "\u{e0001}",
+      ]],
+    ] as const
+  ) assert.deepEqual(await valueOf(cell), ["k", expected], cell);
+  assert.deepEqual(await valueOf("[1. 2.5]"), await valueOf("[1.0, 2.5]"));
+  for (
+    const cell of [
+      "[1 2 ... 9]",
+      "[1, 2 3]",
+      "[1 2, 3]",
+      "{1: 2, 1: 3}",
+      "{{1: 2}: 3}",
+      "[open('x')]",
+    ]
+  ) await assert.rejects(valueOf(cell), { name: "HistoryError" }, cell);
+});

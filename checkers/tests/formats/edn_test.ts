@@ -200,3 +200,30 @@ Deno.test("edn: a form that spans several chunks is parsed", async () => {
   const [, read] = history;
   assert.ok(Array.isArray(read.value) && read.value.length === 100_000);
 });
+
+Deno.test("edn: sets and maps are equal in any order, and vectors are not", async () => {
+  const valueOf = async (form: string): Promise<unknown> => {
+    const { history: [{ value }] } = await readText(
+      `{:process 0, :type :invoke, :f :write, :value ${form}}`,
+    );
+    assert.deepEqual(value, parseEdn(form));
+    return value;
+  };
+  for (
+    const elements of [
+      ["3", "-1", "2"],
+      ["1000", "20", "3"],
+      [":b", ":a"],
+      ["2.5", "nil", "[1]", "#{2 1}", "9007199254740993", '"a"', "10"],
+    ]
+  ) {
+    const [forward, backward] = [elements, elements.toReversed()]
+      .map((items) => items.join(" "));
+    const set = await valueOf(`#{${forward}}`);
+    assert.deepEqual(set, await valueOf(`#{${backward}}`));
+    const vector = await valueOf(`[${forward}]`);
+    assert.deepEqual(new Set(set as unknown[]), new Set(vector as unknown[]));
+    assert.notDeepEqual(vector, await valueOf(`[${backward}]`));
+  }
+  assert.deepEqual(parseEdn("{{:a 1 :b 2} 3}"), parseEdn("{{:b 2 :a 1} 3}"));
+});

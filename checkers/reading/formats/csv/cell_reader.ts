@@ -30,6 +30,9 @@ const MAY_BE_LITERAL =
 /** Matches Python's syntax before the first JSON string. */
 const CANNOT_BE_JSON = /^[^"'(NTF]*['(NTF]/;
 
+/** The roles of columns whose text is compared exactly. */
+const DATA_ROLE = /^(key|value|input|output|from|to)$/;
+
 /** The number of values that a column keeps for reuse. */
 const KNOWN_CELLS = 256;
 
@@ -43,6 +46,7 @@ const scanner = new LineScanner();
 /** Reads the cells of one column. */
 export class CellReader {
   readonly name: string;
+  readonly #role: string | undefined;
   readonly #isKey: boolean;
   readonly #isTime: boolean;
   readonly #allowsDecimalComma: boolean;
@@ -58,13 +62,27 @@ export class CellReader {
   constructor(name: string, delimiter: string) {
     this.name = detached(name);
     this.#isText = name === "type" || name === "f";
-    this.#isKey = roleOfName(name) === "key";
+    this.#role = roleOfName(name);
+    this.#isKey = this.#role === "key";
     this.#isTime = isTimeName(name);
     this.#allowsDecimalComma = this.#isTime && delimiter !== ",";
   }
 
   get notes(): string[] {
     return [...this.#notes.values()];
+  }
+
+  /**
+   * Checks whether the spaces around a cell may belong to its value, and not to
+   * the layout of the table.
+   *
+   * @param value the value of the trimmed cell
+   */
+  keepsSpaces(value: unknown, isQuoted: boolean): boolean {
+    const isData = this.#role === undefined
+      ? isQuoted && !this.#isTime
+      : DATA_ROLE.test(this.#role);
+    return isData && (typeof value === "string" || isQuoted && this.#isKey);
   }
 
   /** Does the same as {@linkcode convert}, but faster for common cells. */

@@ -61,6 +61,8 @@ class Table implements Reader {
    * parse it.
    */
   #retryLength = 0;
+  /** Whether the header has spaces beside a delimiter. */
+  #isPadded = false;
   #row = 0;
   #line = 1;
 
@@ -106,6 +108,9 @@ class Table implements Reader {
     );
     for (let row; (row = rows.next(this.#line)) !== undefined;) {
       const { cells, isLast } = row;
+      if (this.#row === above - 1) {
+        this.#isPadded = row.spaced?.some(({ isQuoted }) => !isQuoted) ?? false;
+      }
       if (this.#row++ >= above && !isBlank(cells)) {
         if (isLast && cells.length < columns.length) this.#throwTruncated();
         if (layout.hasHeader && cells.length < columns.length) {
@@ -138,7 +143,8 @@ class Table implements Reader {
     );
   }
 
-  #recordIn({ cells, width }: Row, delimiter: string): EventFields {
+  #recordIn(row: Row, delimiter: string): EventFields {
+    const { cells, width } = row;
     const columns = this.#columns;
     const line = this.#line;
     if (cells.length > columns.length) {
@@ -150,18 +156,42 @@ class Table implements Reader {
       );
     }
     const record: Record<string, unknown> = {};
+    const exact = row.spaced && this.#exactTexts(row);
     for (let position = 0; position < columns.length; position++) {
       const column = columns[position];
       const { name } = column;
-      const text = cells[position] ?? "";
+      const text = exact?.get(position) ?? cells[position] ?? "";
       if (text === "" && (name !== "value" || "value" in record)) continue;
-      const value = column.read(text, line);
+      const value = exact?.has(position) ? text : column.read(text, line);
       if (this.#hasNameClash) defineField(record, name, value, line);
       else if (setStandardField(record, name, value) === Field.Other) {
         record[name] = value;
       }
     }
     return record;
+  }
+
+  /**
+   * Returns the texts that keep their spaces, by position. RFC 4180 makes spaces
+   * part of a cell, but a table may also be aligned with unquoted ones. Then they
+   * surround its names, numbers or words too.
+   */
+  #exactTexts({ cells, spaced = [] }: Row): Map<number, string> {
+    const kept = spaced.filter(({ position, isQuoted }) => {
+      if (this.#isPadded && !isQuoted) return false;
+      const [column, cell] = [this.#columns[position], cells[position]];
+      const value = cell === "" && isQuoted
+        ? ""
+        : column.read(cell, this.#line);
+      return column.keepsSpaces(value, isQuoted);
+    });
+    const isAligned = spaced.some((cell) =>
+      !cell.isQuoted && !kept.includes(cell)
+    );
+    return new Map(
+      kept.filter(({ isQuoted }) => isQuoted || !isAligned)
+        .map(({ position, text }) => [position, text]),
+    );
   }
 
   /**

@@ -13,9 +13,18 @@ const LAST_ASCII = 127;
 
 const encoder = new TextEncoder();
 
+/** A cell before it was trimmed. */
+interface SpacedCell {
+  readonly position: number;
+  readonly text: string;
+  readonly isQuoted: boolean;
+}
+
 export interface Row {
   /** The trimmed cells of the columns, and any next one that is not blank. */
   readonly cells: readonly string[];
+  /** The cells that had spaces around their text, if there are any. */
+  readonly spaced: readonly SpacedCell[] | undefined;
   /** The number of all cells. */
   readonly width: number;
   /** The number of lines, because a quoted cell may have several. */
@@ -33,6 +42,8 @@ export class RowSplitter {
   /** The position of the next character to read. */
   #at = 0;
   #height = 1;
+  /** The untrimmed text of the latest cell, if that differs from the cell. */
+  #untrimmed: string | undefined;
 
   /** @param isWhole whether `text` extends to the end of the file */
   constructor(
@@ -57,10 +68,14 @@ export class RowSplitter {
     const cells: string[] = [];
     this.#at = this.position;
     this.#height = 1;
+    let spaced: SpacedCell[] | undefined;
     for (let width = 1;; width++) {
-      const cell = codes[this.#at] === QUOTE
-        ? this.#quoted(line)
-        : this.#plain();
+      const isQuoted = codes[this.#at] === QUOTE;
+      const cell = isQuoted ? this.#quoted(line) : this.#plain();
+      if (this.#untrimmed !== undefined && width <= columnCount) {
+        const text = isQuoted ? unescaped(this.#untrimmed) : this.#untrimmed;
+        (spaced ??= []).push({ position: width - 1, text, isQuoted });
+      }
       const isLast = this.#at === text.length;
       if (isLast && !this.isWhole) return undefined;
       const isKept = width <= columnCount ||
@@ -68,7 +83,7 @@ export class RowSplitter {
       if (isKept) cells.push(cell);
       if (codes[this.#at++] === NEWLINE) {
         this.position = this.#at;
-        return { cells, width, height: this.#height, isLast };
+        return { cells, spaced, width, height: this.#height, isLast };
       }
     }
   }
@@ -77,7 +92,9 @@ export class RowSplitter {
     const cell = this.text.slice(begin, end);
     const isTrimmed = begin === end ||
       isVisible(this.#codes[begin]) && isVisible(this.#codes[end - 1]);
-    return isTrimmed ? cell : cell.trim();
+    const trimmed = isTrimmed ? cell : cell.trim();
+    this.#untrimmed = trimmed.length < cell.length ? cell : undefined;
+    return trimmed;
   }
 
   /** Reads up to the next delimiter or newline. */

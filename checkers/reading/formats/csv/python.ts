@@ -1,52 +1,61 @@
 /**
  * Parses the Python literals that data frame libraries write into CSV cells,
- * such as `['a', None]`, `('x', 1)` and `{1, 2}`.
+ * such as `['a', None]`, `('x', 1)`, `{1, 2}` and `[np.int64(1)]`.
  *
  * @module
  */
-import { MAX_DEPTH, NestingError, parseJson } from "@glomers/common";
-import { endOfString, refuseDuplicateKeys } from "../json/duplicate_keys.ts";
+// cspell:ignore frozenset dtype
+import {
+  canonicalJson,
+  MAX_DEPTH,
+  NestingError,
+  parseJson,
+  sameJson,
+} from "@glomers/common";
+import { setOwnField } from "../building.ts";
+import { HistoryError, show } from "../format.ts";
+import { describeDuplicate, endOfString } from "../json/duplicate_keys.ts";
+import { isRecord } from "../../normalize/values.ts";
+import { asSet } from "../sets.ts";
 
-/** An opening quote, a word, punctuation, or a run of other characters. */
-const TOKEN =
-  /set\(\)|Decimal\('[^']*'\)|[A-Za-z]\w*|['"()[\]{}:,]|[^'"A-Za-z()[\]{}:,]+/y;
+/** A number, a name, or the missing value of pandas. */
+const ATOM = /[-+.\w]+|<NA>/y;
+
+const SMALL_INTEGER = /^[1-9]\d{0,14}$/;
+
+/** The types that are printed as a call whose first argument is the value. */
+const WRAPPER =
+  /^(?:np\.(?:u?int\d+|float\d+|str_)|array|frozenset|set|Decimal|UUID|Timestamp)$/;
+
+/** The arguments that describe the type of such a value. */
+const TYPE_ARGUMENTS = /(?:,\s*(?:dtype|tz)=[^,()]+)*/y;
 
 const DECIMAL = /^Decimal\('([-+.\dE]+)'\)$/;
 
-const WORDS: ReadonlyMap<string, string> = new Map([
-  ["None", "null"],
-  ["nan", "null"],
-  ["NaN", "null"],
-  ["True", "true"],
-  ["False", "false"],
-  ["set()", "[]"],
+const WORDS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
+  ["None", null],
+  ["nan", null],
+  ["NaN", null],
+  ["NaT", null],
+  ["<NA>", null],
+  ["True", true],
+  ["False", false],
+  ["np.True_", true],
+  ["np.False_", false],
+  ["inf", "inf"],
+  ["-inf", "-inf"],
 ]);
-
-const CLOSING: ReadonlyMap<string, string> = new Map([
-  ["(", ")"],
-  ["[", "]"],
-  ["{", "}"],
-]);
-
-/** A collection whose closing bracket has not been reached. */
-interface OpenCollection {
-  /** The position of its opening bracket among the JSON tokens. */
-  readonly start: number;
-  readonly closing: string;
-}
 
 /**
- * Parses a Python literal. Lists, tuples and sets become arrays, and dicts
- * become objects. A `Decimal` becomes text, which keeps all of its digits.
+ * Parses a Python literal. Lists, tuples, sets and NumPy's arrays become arrays,
+ * and dicts become objects. A `Decimal` becomes text, which keeps all of its
+ * digits, and so do bytes, a `UUID` and a `Timestamp`.
  *
  * @throws {SyntaxError} if the text is not a literal, or is nested too deeply
  * @throws {HistoryError} if a dict has two values for one key
  */
 export function parsePython(text: string, line: number): unknown {
-  const json = toJson(text);
-  const value = parseJson(json);
-  refuseDuplicateKeys(json, value, line);
-  return value;
+  return new PythonReader(text, line).whole();
 }
 
 /** Returns the digits of `Decimal('1.50')`, and any other value as it is. */
@@ -54,48 +63,128 @@ export function withoutDecimal(value: unknown): unknown {
   return typeof value === "string" ? DECIMAL.exec(value)?.[1] ?? value : value;
 }
 
-function toJson(text: string): string {
-  const json: string[] = [];
-  const open: OpenCollection[] = [];
-  for (let position = 0; position < text.length;) {
-    const token = tokenAt(text, position);
-    position += token.length;
-    const closing = CLOSING.get(token);
-    if (token.startsWith("'") || token.startsWith('"')) {
-      json.push(stringToJson(token));
-    } else if (DECIMAL.test(token)) {
-      json.push(`"${withoutDecimal(token)}"`);
-    } else if (closing !== undefined) {
-      if (open.length === MAX_DEPTH) throw new NestingError();
-      open.push({ start: json.length, closing });
-      json.push("[");
-    } else if (token === ")" || token === "]" || token === "}") {
-      const collection = open.pop();
-      if (collection?.closing !== token) {
-        throw new SyntaxError(`unmatched "${token}"`);
-      }
-      const { start } = collection;
-      if (json.at(-1) === ",") json.pop();
-      if (token === "}" && start === json.length - 1) json[start] = "{";
-      json.push(json[start] === "{" ? "}" : "]");
-    } else {
-      const collection = open.at(-1);
-      if (token === ":" && collection?.closing === "}") {
-        json[collection.start] = "{";
-      }
-      if (token.trim() !== "") json.push(WORDS.get(token) ?? token);
-    }
+class PythonReader {
+  #at = 0;
+
+  constructor(private readonly text: string, private readonly line: number) {}
+
+  whole(): unknown {
+    const value = this.#value(0);
+    if (this.#peek() !== undefined) this.#refuse();
+    return value;
   }
-  return json.join("");
+
+  #refuse(): never {
+    throw new SyntaxError(`unexpected text at position ${this.#at}`);
+  }
+
+  /** Skips white space and returns the next character. */
+  #peek(): string | undefined {
+    while (this.text[this.#at] <= " ") this.#at++;
+    return this.text[this.#at];
+  }
+
+  /** Consumes the next character if it is the given one. */
+  #take(char: string): boolean {
+    if (this.#peek() !== char) return false;
+    this.#at++;
+    return true;
+  }
+
+  #match(pattern: RegExp): string {
+    pattern.lastIndex = this.#at;
+    const [found] = pattern.exec(this.text) ?? this.#refuse();
+    this.#at += found.length;
+    return found;
+  }
+
+  /** @param depth the number of brackets that are open */
+  #value(depth: number): unknown {
+    if (this.#isAtString()) return parseJson(stringToJson(this.#literal()));
+    if (this.#take("[")) return this.#items("]", deeper(depth));
+    if (this.#take("(")) return this.#items(")", deeper(depth));
+    if (this.#take("{")) return this.#dictOrSet(deeper(depth));
+    const atom = this.#match(ATOM);
+    if (SMALL_INTEGER.test(atom)) return Number(atom);
+    if (WORDS.has(atom)) return WORDS.get(atom);
+    if (atom === "b" && this.#isAtString()) return atom + this.#literal();
+    if (WRAPPER.test(atom) && this.#take("(")) {
+      return this.#wrapped(atom, deeper(depth));
+    }
+    // NumPy prints 2.0 as `2.` in an array.
+    return parseJson(depth > 0 ? atom.replace(/\.(?!\d)/, ".0") : atom);
+  }
+
+  #isAtString(): boolean {
+    const char = this.#peek();
+    return char === "'" || char === '"';
+  }
+
+  /** Reads a string with its quotes. */
+  #literal(): string {
+    const begin = this.#at;
+    this.#at = endOfString(this.text, begin) + 1;
+    if (this.#at > this.text.length) this.#refuse();
+    return this.text.slice(begin, this.#at);
+  }
+
+  #wrapped(type: string, depth: number): unknown {
+    if (type.endsWith("set") && this.#take(")")) return [];
+    const value = this.#value(depth);
+    this.#match(TYPE_ARGUMENTS);
+    return this.#take(")") ? value : this.#refuse();
+  }
+
+  /** Reads the items that follow an opening bracket. */
+  #items(closing: string, depth: number): unknown[] {
+    const items: unknown[] = [];
+    let isSpaced = false;
+    while (!this.#take(closing)) {
+      items.push(this.#value(depth));
+      const hasSpace = this.text[this.#at] <= " ";
+      if (this.#peek() === closing) continue;
+      // NumPy separates all items of an array with white space alone.
+      if (items.length === 1) {
+        isSpaced = closing === "]" && this.#peek() !== ",";
+      }
+      if (isSpaced ? !hasSpace : !this.#take(",")) this.#refuse();
+    }
+    return items;
+  }
+
+  #dictOrSet(depth: number): unknown {
+    const elements: unknown[] = [];
+    const dict: Record<string, unknown> = {};
+    let isDict = true;
+    for (let count = 0; !this.#take("}"); count++) {
+      const key = this.#value(depth);
+      if (count === 0) isDict = this.#peek() === ":";
+      if (!isDict) elements.push(key);
+      else if (this.#take(":")) this.#define(dict, key, this.#value(depth));
+      else this.#refuse();
+      if (!this.#take(",") && this.#peek() !== "}") this.#refuse();
+    }
+    return isDict ? dict : asSet(elements);
+  }
+
+  #define(dict: Record<string, unknown>, key: unknown, value: unknown): void {
+    if (hasDict(key)) this.#refuse();
+    const name = typeof key === "string" ? key : canonicalJson(key);
+    if (Object.hasOwn(dict, name) && !sameJson(dict[name], value)) {
+      const duplicate = describeDuplicate(name, show(dict[name]), show(value));
+      throw new HistoryError(`the key ${duplicate}`, this.line);
+    }
+    setOwnField(dict, name, value);
+  }
 }
 
-function tokenAt(text: string, position: number): string {
-  TOKEN.lastIndex = position;
-  const [token] = TOKEN.exec(text) ?? [];
-  if (token !== undefined && token !== "'" && token !== '"') return token;
-  const end = endOfString(text, position);
-  if (end >= text.length) throw new SyntaxError("unterminated string");
-  return text.slice(position, end + 1);
+/** Checks for a value that Python does not allow as a key. */
+const hasDict = (value: unknown): boolean =>
+  Array.isArray(value) ? value.some(hasDict) : isRecord(value);
+
+function deeper(depth: number): number {
+  if (depth === MAX_DEPTH) throw new NestingError();
+  return depth + 1;
 }
 
 /**
@@ -103,9 +192,13 @@ function tokenAt(text: string, position: number): string {
  * that JSON does not support.
  */
 function stringToJson(literal: string): string {
-  const content = literal.slice(1, -1).replaceAll(/\\.|"/gs, (found) => {
+  const escapes = /\\U00(?:0[\da-f]|10)[\da-f]{4}|\\.|"/gs;
+  const content = literal.slice(1, -1).replaceAll(escapes, (found) => {
     if (found === '"') return '\\"';
     if (found === "\\x") return "\\u00";
+    if (found.length > 2) {
+      return String.fromCodePoint(parseInt(found.slice(2), 16));
+    }
     return found === "\\'" ? "'" : found;
   });
   return `"${content}"`;
