@@ -98,6 +98,8 @@ export class Mapping {
   readonly transactionField: string | undefined;
   /** Whether the user states that truncated files lack no request that was sent. */
   readonly ignoresTruncation: boolean = false;
+  /** Whether the user states that events happened in the order of their times. */
+  readonly ordersByTime: boolean = false;
   readonly database: Database | undefined;
   /** The entries that some field or word has matched. */
   readonly #matched = new Set<string>();
@@ -122,6 +124,8 @@ export class Mapping {
       if (left === "key" && place !== undefined) this.keyPlace = place;
       else if (left === "truncated" && right === "ignore") {
         this.ignoresTruncation = true;
+      } else if (left === "order" && right === "time") {
+        this.ordersByTime = true;
       } else if (left === "database") {
         this.database = DATABASES.find((name) => name === right);
         if (this.database !== undefined) continue;

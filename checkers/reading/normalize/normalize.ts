@@ -53,6 +53,7 @@ import { versions } from "./rules/versions.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
 import { standardCommits } from "./standard/standard_transactions.ts";
 import { asFlags } from "./mapping.ts";
+import { orderReadings } from "../questions/readings.ts";
 import { HistoryError } from "../formats/format.ts";
 
 /** The rules for a model with a schema, in the order in which they run. */
@@ -226,6 +227,10 @@ function applyRules(
     routineNotes: routineNotesOf(recording.log, log),
     ambiguities: [...recording.log.ambiguities, ...log.ambiguities],
     ...account,
+    readings: [
+      ...account.readings,
+      ...orderReadings(recording.timeline.lateLines),
+    ],
   };
 }
 

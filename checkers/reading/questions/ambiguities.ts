@@ -16,6 +16,11 @@ import { type CheckResult } from "../../findings/result.ts";
 
 const DATABASE_FLAG = "--database postgres, mysql, mariadb or sqlite";
 
+const DATABASE_ANSWERS = DATABASES.map((name) => ({
+  condition: `If the database is ${name}`,
+  flags: ["--database", name],
+}));
+
 function needsDatabase(
   ambiguities: readonly Ambiguity[],
   { database }: Mapping,
@@ -64,11 +69,7 @@ export function ambiguousResult(
     ].join(" "),
   );
   if (needsDatabase(ambiguities, mapping)) {
-    const answers = DATABASES.map((name) => ({
-      condition: `If the database is ${name}`,
-      flags: ["--database", name],
-    }));
-    return { ...question, answers };
+    return { ...question, answers: DATABASE_ANSWERS };
   }
   const suggestions = isGuess ? undefined : advised;
   if (confirmations.length < ambiguities.length) {
@@ -81,21 +82,40 @@ export function ambiguousResult(
   return { ...question, suggestions, answers };
 }
 
-/** Adds a note to a valid verdict that rests on assumed meanings of errors. */
+/**
+ * Withholds a valid verdict that rests on what an error undid, if another
+ * database would undo something else and the history would then be invalid.
+ */
 export function withPremises(
   result: CheckResult,
   ambiguities: readonly Ambiguity[],
   mapping: Mapping,
+  isInvalid: (reading: readonly Ambiguity[]) => boolean,
 ): CheckResult {
   const assumed = ambiguities.filter(({ premise }) => premise !== undefined);
   if (result.valid !== true || assumed.length === 0) return result;
+  const text = `The verdict assumes that ${
+    assumed.map(({ premise }) => premise).join(", and that ")
+  }.`;
+  const confirmations = assumed.flatMap(({ confirmation }) =>
+    confirmation ?? []
+  );
+  const others = assumed.filter((one) => needsDatabase([one], mapping))
+    .map((one) => ({ ...one, entry: one.advice ?? one.entry }));
+  if (others.length > 0 && isInvalid(others)) {
+    const question = unknownResult(
+      "ambiguous-input",
+      `The verdict depends on the database: add ${DATABASE_FLAG}`,
+      `${text} Databases differ in what they roll back, and otherwise the history is invalid.`,
+    );
+    const confirmed = {
+      condition: "If the assumption holds in another database",
+      flags: mapFlags(...confirmations),
+    };
+    return { ...question, answers: [...DATABASE_ANSWERS, confirmed] };
+  }
   const remedy = needsDatabase(assumed, mapping)
     ? `Databases differ in what they roll back, so add ${DATABASE_FLAG}`
-    : `To confirm that, add ${
-      asFlags(...assumed.flatMap(({ confirmation }) => confirmation ?? []))
-    }`;
-  const note = `The verdict assumes that ${
-    assumed.map(({ premise }) => premise).join(", and that ")
-  }. ${remedy}.`;
-  return { ...result, notes: [note, ...result.notes ?? []] };
+    : `To confirm that, add ${asFlags(...confirmations)}`;
+  return { ...result, notes: [`${text} ${remedy}.`, ...result.notes ?? []] };
 }

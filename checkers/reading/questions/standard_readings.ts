@@ -7,17 +7,18 @@ import { type CompactHistory } from "../../history/compact/compact_history.ts";
 import { hintOf } from "../formats/field_names.ts";
 import { type Checker } from "../models/definition.ts";
 import { type RecordAccess } from "./accesses.ts";
-import { type FieldReading, readingsOf } from "./readings.ts";
+import { type FieldReading, orderReadings, readingsOf } from "./readings.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { NONE } from "../../history/util/operation_table.ts";
 
 /** Returns the same readings as the general rules would. */
 export function standardReadings(
-  { history, unused, hasTimes }: StandardHistory,
+  { history, unused, hasTimes, lateLines }: StandardHistory,
   { schema }: Checker,
 ): FieldReading[] {
+  const orders = orderReadings(lateLines);
   const names = unused.filter((name) => hintOf(name) !== "descriptive");
-  if (names.length === 0 || typeof schema === "string") return [];
+  if (names.length === 0 || typeof schema === "string") return orders;
   const length = history.annotations.operationCount;
   const hasErrors = Array.from({ length: history.records.length })
     .some((_, i) => history.records.fieldAt(i, "error") !== undefined);
@@ -28,7 +29,7 @@ export function standardReadings(
     lacksTimes: !hasTimes,
     lacksProcesses: false,
     mayBeStatements: false,
-  });
+  }).concat(orders);
 }
 
 function accessAt(

@@ -253,7 +253,7 @@ testScripts("rw-register", "client,txn,op,key,value,rows", [
 Deno.test("a valid verdict names the assumed errors and the entries that matched nothing", async () => {
   const log = logOf(
     "client,txn,op,key,value,error",
-    `${failing(23505)} ${SEEN} ${SECOND_ERROR} c,2,COMMIT`,
+    `${failing(23505)} ${SECOND_ERROR} c,2,COMMIT d,,UPSERT,z,1 e,,SELECT,z,1`,
   );
   const notesWith = async (...map: string[]): Promise<string[]> => {
     const history = await readHistory(chunksOf(log), {

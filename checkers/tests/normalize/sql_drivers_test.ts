@@ -143,7 +143,7 @@ Deno.test("SQL drivers: surplus rows are a violation only if no schema explains 
   });
   const cases = [
     [[twice], false, /2 rows/],
-    [[{ op: "UPSERT", value: 11 }, twice], true, /2 rows/],
+    [[{ op: "UPSERT", value: 11 }, twice], "unknown", /2 rows/],
     [[SELECT, duplicate("PRIMARY")], false, /1 row/],
     [[SELECT, duplicate("email")], true, /never creates/],
   ] as const;
@@ -152,7 +152,7 @@ Deno.test("SQL drivers: surplus rows are a violation only if no schema explains 
       logOf(INSERT, ...statements),
     );
     assert.equal(valid, expected);
-    assert.match(JSON.stringify(valid ? notes : findings), text);
+    assert.match(JSON.stringify(valid === true ? notes : findings), text);
   }
 });
 
@@ -226,20 +226,15 @@ Deno.test("SQL drivers: command tags are understood in a log in which no SELECT 
   );
 });
 
-Deno.test("SQL drivers: a transaction that continues after a doubtful BEGIN gets a note", async () => {
+Deno.test("SQL drivers: a transaction that continues after a doubtful BEGIN is checked", async () => {
   for (const status of ["ok", "fail", "timeout", "busy"]) {
     const rest = [INSERT, { op: "COMMIT", key: null }, SELECT].map((row) => ({
       ...row,
       status: "ok",
     }));
-    const { valid, notes = [] } = await checked(
+    const { valid } = await checked(
       logOf({ op: "BEGIN", key: null, status }, ...rest),
     );
-    assert.equal(valid, true);
-    assert.equal(
-      /BEGIN on line 1 /.test(notes.join()),
-      status !== "ok",
-      status,
-    );
+    assert.equal(valid, true, status);
   }
 });

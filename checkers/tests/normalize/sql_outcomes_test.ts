@@ -47,24 +47,24 @@ const lockTimeout = {
   sqlstate: "40001",
 };
 
+/** The verdicts if each read is right in one database and wrong in another. */
+const EITHER = ["unknown", "unknown"];
+
 for (
   const [name, rows, expected] of [
-    ["a lock timeout and COMMIT", [lockTimeout, commit], [true, "unknown"]],
-    ["a repeated statement", [lockTimeout, write, commit], [true, "unknown"]],
+    ["a lock timeout and COMMIT", [lockTimeout, commit], EITHER],
+    ["a repeated statement", [lockTimeout, write, commit], EITHER],
     ["Oracle's deadlock", [
       failed("SQLException: ORA-00060: deadlock detected"),
       commit,
     ], [true, false]],
-    ["an abort and COMMIT", [failed("40001"), commit], ["unknown", true]],
-    ["a write after an abort", [failed("40001"), write, commit], [
-      true,
-      "unknown",
-    ]],
-    ["an unknown error", [failed("too long"), commit], [true, "unknown"]],
+    ["an abort and COMMIT", [failed("40001"), commit], EITHER],
+    ["a write after an abort", [failed("40001"), write, commit], EITHER],
+    ["an unknown error", [failed("too long"), commit], EITHER],
     [
       "an unknown code",
       [{ ...failed("ORA-01438"), status: undefined }, commit],
-      [true, "unknown"],
+      EITHER,
     ],
     ["ROLLBACK", [failed("timeout"), { op: "ROLLBACK" }], [false, true]],
     ["an abort without an ending", [failed("40P01")], [false, true]],

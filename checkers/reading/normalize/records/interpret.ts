@@ -22,6 +22,7 @@ import {
   type RecordedOperation,
   type Style,
 } from "./recording.ts";
+import { withWholeKeys } from "./whole_keys.ts";
 import { sqlTextError } from "../../sql/reading/text.ts";
 import { withReply, writesObjects } from "../../sql/reading/replies.ts";
 import { type Statement, withSqlOutcome } from "../../sql/reading/words.ts";
@@ -161,6 +162,7 @@ function interpretRecords(
     let parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
       : decoder.decode(record, line);
+    if (!interpretation.isVerbatim) parts = withWholeKeys(parts);
     if (transactionField !== undefined) {
       hasInvocations ||= parts.type === "invoke";
       if (isRecord(parts.output)) {
@@ -187,7 +189,7 @@ function interpretRecords(
     mapping,
     style,
     operations: withKeyParts(operations, mapping, log, decoder),
-    timeline: timelineOf(pairing, file, log),
+    timeline: timelineOf(pairing, file, mapping, log),
     hasProcesses: processes.areRecorded,
     processNames: processes.names,
     hasRealTime: style !== "completions" && format?.hasRealTime !== false,
@@ -203,12 +205,13 @@ function interpretRecords(
 function timelineOf(
   { style, operations, events }: Pairing,
   { format, parts }: Records,
+  { ordersByTime }: Mapping,
   log: Assumptions,
 ): OrderedEvents {
   switch (style) {
     case "events": {
       const file = inFileOrder(operations, events);
-      return parts === undefined
+      return parts === undefined && !ordersByTime
         ? orderEvents(file, format?.areLinesOrdered ?? false, log)
         : orderMergedEvents(file, log);
     }

@@ -80,6 +80,16 @@ export interface OrderedEvents {
   readonly indices?: readonly number[];
   /** Whether the times come from the file. */
   readonly hasTimes: boolean;
+  /** The times that contradict the order of the lines, if that order is used. */
+  readonly lateLines?: LateLines;
+}
+
+/** A sign that some lines were written late, or else that clocks disagree. */
+export interface LateLines {
+  /** The field of the times. */
+  readonly field: string;
+  /** Whether threads that race to write to one log cannot explain the times. */
+  readonly isBeyondRace: boolean;
 }
 
 /**

@@ -56,6 +56,7 @@ export interface StandardHistory {
   /** The members of `notes` that report only routine readings. */
   readonly routineNotes: readonly string[];
   readonly hasTimes: boolean;
+  readonly lateLines: OrderedEvents["lateLines"];
   /** The fields that have no role. */
   readonly unused: readonly string[];
   /** The functions that clients invoke. */
@@ -213,6 +214,7 @@ export class StandardRegisters {
       ],
       routineNotes: routineNotesOf(log),
       hasTimes: timeline.hasTimes,
+      lateLines: timeline.lateLines,
       unused,
       functions,
     };

@@ -134,8 +134,8 @@ function mayHaveRun({ outcome, response }: Statement): boolean {
 /** Records the doubt about the statements that follow an undone transaction. */
 export function reportRemainder(log: Assumptions): void {
   log.alternative(
-    "The statements after an error that undid a transaction are read as a " +
-      "new transaction. They may instead have run in autocommit mode.",
+    "The statements after an error that undid a transaction, or after a " +
+      "failed BEGIN, are read as a new transaction. They may instead have run in autocommit mode.",
     "transaction.autocommit=ok",
     "transaction.autocommit=fail",
   );

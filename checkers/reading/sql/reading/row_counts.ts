@@ -120,23 +120,22 @@ function settleUncountedUpdates(statements: StatementLog): void {
   if (uncounted.length === 0) return;
   const isSeen = seenWrites(statements);
   const hasRow = rowsFound(statements, isSeen);
-  for (const [row, report] of uncounted) {
-    if (isSeen(row) || hasRow(row)) continue;
-    if (stated === undefined && mapping.database !== undefined) {
-      log.observe(
-        "Some UPDATEs have no count of rows and may have found no row, so their writes are not checked.",
-      );
-    } else if (stated === undefined) {
-      return log.ambiguous(
-        `An UPDATE without a count of rows, as on line ${row.line}, is read ` +
-          "as writing its value. It may instead have found no row.",
-        "update.uncounted=info",
-        "update.uncounted=ok",
-        { isAboutDatabase: true },
-      );
-    }
-    reports.set(row, { ...report, isRefused: true });
+  const lacksRow = rowsMissing(statements);
+  const unread = uncounted.filter(([row]) => !isSeen(row) && !hasRow(row));
+  const isRefused = (row: Statement): boolean =>
+    stated === "info" || mapping.database !== undefined && lacksRow(row);
+  for (const [row, report] of unread) {
+    if (isRefused(row)) reports.set(row, { ...report, isRefused: true });
   }
+  const [doubtful] = unread.find(([row]) => !isRefused(row)) ?? [];
+  if (doubtful === undefined) return;
+  log.ambiguous(
+    `An UPDATE without a count of rows, as on line ${doubtful.line}, is read ` +
+      "as writing its value. It may instead have found no row.",
+    "update.uncounted=info",
+    "update.uncounted=ok",
+    { isAboutDatabase: unread.some(([row]) => lacksRow(row)) },
+  );
 }
 
 function changesExistence({ f }: Statement): boolean {
@@ -193,10 +192,45 @@ function rowsFound(
     (row.kind === "read"
       ? !isNothing(row.value)
       : CREATES.test(row.f) || Boolean(row.count) || isSeen(row));
-  const byKey = Map.groupBy(
-    all.filter((row) => accessesData(row) && row.outcome !== "fail"),
-    keyOf,
-  );
+  const hasRow = testByKey(all, (accesses) => {
+    const proofs = accesses.filter(provesRow);
+    const changes = accesses.filter(({ row }) => changesExistence(row));
+    if (proofs.length > 0 && changes.length === 0) return () => true;
+    return stateFinder(
+      proofs,
+      changes.filter(({ row }) => DELETES.test(row.f) && row.count !== 0),
+    );
+  });
+  return (write) => isNothing(write.request.key) || hasRow(write);
+}
+
+/** Returns a test of whether the log shows that the row of a write was missing. */
+function rowsMissing({ all }: StatementLog): (write: Statement) => boolean {
+  const foundNothing = ({ kind, outcome, value }: Statement): boolean =>
+    kind === "read" && outcome === "ok" && isNothing(value);
+  return testByKey(all, (accesses) => {
+    const creations = accesses.filter(({ row }) => CREATES.test(row.f));
+    const isMissingAgain = stateFinder(
+      accesses.filter(({ row, outcome }) =>
+        outcome === "ok" && (DELETES.test(row.f) || foundNothing(row))
+      ),
+      creations,
+    );
+    const first = accesses.find(({ row }) => !UPDATES.test(row.f))?.row;
+    const startsMissing = first !== undefined &&
+      (foundNothing(first) || /^insert$/i.test(first.f));
+    const createdAt = creations.at(0)?.row.start ?? Infinity;
+    return (update) =>
+      startsMissing && update.row.end < createdAt || isMissingAgain(update);
+  });
+}
+
+/** Combines the tests for each key, which are built on first use from its accesses. */
+function testByKey(
+  all: readonly Statement[],
+  testFor: (accesses: readonly Access[]) => (write: Access) => boolean,
+): (write: Statement) => boolean {
+  let byKey: Map<unknown, Statement[]> | undefined;
   const accessOf = (row: Statement): Access => ({
     row,
     transaction: row.transaction,
@@ -204,41 +238,40 @@ function rowsFound(
     end: transactionEnd(row),
     outcome: plainOutcomeOf(row.transaction),
   });
-  const finderOf = (key: unknown): (write: Access) => boolean => {
-    const accesses = byKey.get(key)!.map(accessOf);
-    const proofs = accesses.filter(provesRow);
-    const changes = accesses.filter(({ row }) => changesExistence(row));
-    if (proofs.length > 0 && changes.length === 0) return () => true;
-    return rowFinder(
-      proofs,
-      changes.filter(({ row }) => DELETES.test(row.f) && row.count !== 0),
+  const build = (key: unknown): (write: Access) => boolean => {
+    byKey ??= Map.groupBy(
+      all.filter((row) => accessesData(row) && row.outcome !== "fail"),
+      keyOf,
     );
+    return testFor(byKey.get(key)!.map(accessOf));
   };
-  const finders = new Map<unknown, (write: Access) => boolean>();
+  const tests = new Map<unknown, (write: Access) => boolean>();
   return (write) =>
-    isNothing(write.request.key) ||
-    finders.getOrInsertComputed(keyOf(write), finderOf)(accessOf(write));
+    tests.getOrInsertComputed(keyOf(write), build)(accessOf(write));
 }
 
-/** Returns a test of whether a row existed before an UPDATE, with no DELETE in between. */
-function rowFinder(
+/**
+ * Returns a test of whether a row was proven to be present or missing before an
+ * UPDATE, with none of the statements that reverse that state in between.
+ */
+function stateFinder(
   proofs: readonly Access[],
-  deletes: readonly Access[],
+  reversals: readonly Access[],
 ): (update: Access) => boolean {
   const proofsIn = Map.groupBy(proofs, ({ transaction }) => transaction);
-  const deleters = new Set(deletes.map(({ transaction }) => transaction));
-  const effective = deletes.filter(({ outcome }) => outcome !== "fail");
-  const lastDeleteEnd = latestTimes(effective, "start", "end");
+  const reversers = new Set(reversals.map(({ transaction }) => transaction));
+  const effective = reversals.filter(({ outcome }) => outcome !== "fail");
+  const lastReversalEnd = latestTimes(effective, "start", "end");
   const lastProofStart = latestTimes(proofs, "end", "start");
   return ({ row, transaction, start, end }) => {
-    if (deleters.has(transaction)) return false;
+    if (reversers.has(transaction)) return false;
     const ownProof = proofsIn.get(transaction)?.[0];
     const followsOwnProof = ownProof !== undefined &&
       transaction.indexOf(ownProof.row) < transaction.indexOf(row);
     const provenAt = followsOwnProof
       ? start
       : lastProofStart((proof) => proof.end < start);
-    return provenAt > lastDeleteEnd((deletion) => deletion.start <= end);
+    return provenAt > lastReversalEnd((reversal) => reversal.start <= end);
   };
 }
 

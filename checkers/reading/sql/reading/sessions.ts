@@ -4,11 +4,11 @@
  *
  * @module
  */
-// cspell:ignore implicittransactions
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { type RecordParts, signalsOf } from "../../normalize/records/parts.ts";
+import { autocommitIn, isChained, isEnding } from "./boundaries.ts";
 import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
 
 /** The statements of one transaction. */
@@ -16,14 +16,12 @@ export interface StatementGroup {
   readonly rows: Statement[];
   /** Whether BEGIN or a setting shows that the rows are not in autocommit mode. */
   readonly isBegun: boolean;
-  /** Whether the rows continue after an error that ended an explicit transaction. */
+  /** Whether the rows follow a failed BEGIN, or an error that ended an explicit transaction. */
   readonly isRemainder: boolean;
   id: string;
 }
 
 const ABORTED = /^(abort(ed)?|rolled.?back)$/i;
-const AUTOCOMMIT_SETTING =
-  /(autocommit|implicittransactions)(?:=|to)?(?:(1|on|true)|0|off|false)/;
 
 /** Returns a statement's transaction ID as JSON, or "" if it has none. */
 export function idOf({ request, response }: Statement, field: string): string {
@@ -43,10 +41,6 @@ function keptValue(parts: RecordParts | undefined, field: string): unknown {
 /** Checks for an ID that may stand for none, as 0 does in PostgreSQL's log. */
 export function isPlaceholder(id: string): boolean {
   return /^"?(|0|-1?|auto|autocommit)"?$/i.test(id);
-}
-
-export function isEnding({ kind }: Statement): boolean {
-  return kind === "commit" || kind === "rollback";
 }
 
 /** Checks whether a reply reports that the whole transaction was rolled back. */
@@ -110,26 +104,11 @@ export function pendingAbort(
   );
 }
 
-/** Checks for a session with autocommit off, as is usual in JDBC and DB-API. */
-export function commitsWithoutBegin(session: readonly Statement[]): boolean {
-  return session.some(isEnding) &&
-    !session.some((row) => row.kind === "begin" || autocommitIn(row));
-}
-
 /** Checks that a session's BEGINs and ROLLBACKs pair up, so that it omits no COMMIT. */
 export function alwaysRollsBack(session: readonly Statement[]): boolean {
   const bounds = session.filter((row) => row.kind === "begin" || isEnding(row));
   return bounds.length % 2 === 0 &&
     bounds.every(({ kind }, i) => kind === (i % 2 ? "rollback" : "begin"));
-}
-
-/** Returns whether a statement turns autocommit on or off, if it does either. */
-function autocommitIn(row: Statement): "on" | "off" | undefined {
-  if (row.kind !== "setting") return undefined;
-  const text = fold([row.f, row.request.key, row.request.value].join(""));
-  const [, name, on] = AUTOCOMMIT_SETTING.exec(text) ?? [];
-  if (name === undefined) return undefined;
-  return (name === "autocommit") === Boolean(on) ? "on" : "off";
 }
 
 /** @param beginsImplicitly whether autocommit is off at first */
@@ -142,14 +121,18 @@ export function groupSession(
   const unfinished = new Set<string>();
   const hasEndings = session.some(isEnding);
   for (const row of session) {
-    if (row.kind === "setting") {
-      const autocommit = autocommitIn(row);
-      if (autocommit) beginsImplicitly = autocommit === "off";
-      if (row.outcome === "ok") continue;
+    const autocommit = autocommitIn(row);
+    if (autocommit) beginsImplicitly = autocommit === "off";
+    if (row.kind === "setting" && row.outcome === "ok") continue;
+    if (row.isAutocommit) {
+      groups.push({ rows: [row], id: "", isBegun: false, isRemainder: false });
+      continue;
     }
     const id = idOf(row, field);
     const open = groups.at(-1);
-    if (open !== undefined && continues(open, row, id)) {
+    const leavesAutocommit = beginsImplicitly && !open?.isBegun &&
+      open?.id === "";
+    if (open !== undefined && !leavesAutocommit && continues(open, row, id)) {
       open.rows.push(row);
       if (!isPlaceholder(id)) open.id = id;
       continue;
@@ -169,9 +152,12 @@ export function groupSession(
     ) {
       unfinished.add(open.id);
     }
-    const isBegun = row.kind === "begin" || beginsImplicitly;
-    const isRemainder = isAborted && !isBegun && id === open.id &&
-      !isPlaceholder(id) && (open.isBegun || open.isRemainder);
+    const isBegun = row.kind === "begin" || beginsImplicitly ||
+      open !== undefined && isChained(open.rows[open.rows.length - 1]);
+    const isRemainder = row.kind === "begin"
+      ? /fail|info/.test(row.outcome) && !beginsImplicitly
+      : isAborted && !isBegun && id === open.id && !isPlaceholder(id) &&
+        (open.isBegun || open.isRemainder);
     groups.push({ rows: [row], id, isBegun, isRemainder });
   }
   return groups;
@@ -193,6 +179,7 @@ function continues(
     );
   };
   const isSame = id === group.id;
+  if (last.isAutocommit) return false;
   if (isEnding(last)) {
     // SQLite lets a client repeat a COMMIT that found the database locked.
     return last.kind === "commit" && last.outcome === "fail" && isSame &&

@@ -24,11 +24,9 @@ import {
 } from "../../normalize/records/recording.ts";
 import {
   alwaysRollsBack,
-  commitsWithoutBegin,
   groupSession,
   idOf,
   isAbort,
-  isEnding,
   isOneTransaction,
   isPlaceholder,
   pendingAbort,
@@ -40,6 +38,12 @@ import {
   requireErrors,
   requireValues,
 } from "./columns.ts";
+import {
+  commitsWithoutBegin,
+  isBoundary,
+  isEnding,
+  settleBoundaries,
+} from "./boundaries.ts";
 import { Commits, reportRemainder } from "./errors.ts";
 import { type SqlTransaction, transactionOf } from "./transaction.ts";
 import {
@@ -167,16 +171,16 @@ export function groupStatements(
         : { ...transaction, process: position },
     );
   }
-  const isBoundary = (_: number, i: number): boolean =>
+  const isKept = (_: number, i: number): boolean =>
     boundaries.has(timeline.events[i]);
   return {
     statements: all,
     operations: transactions,
     timeline: {
+      ...timeline,
       events: timeline.events.flatMap((event) => boundaries.get(event) ?? []),
-      times: timeline.times.filter(isBoundary),
-      indices: timeline.indices?.filter(isBoundary),
-      hasTimes: timeline.hasTimes,
+      times: timeline.times.filter(isKept),
+      indices: timeline.indices?.filter(isKept),
     },
   };
 }
@@ -204,25 +208,6 @@ const isOnlyAutocommit = (all: readonly Statement[]): boolean =>
     !filledFields(row.request).some((name) => hintOf(name) === "transaction")
   );
 
-/** Notes the first transaction that continues although its BEGIN may have failed. */
-function noteDoubtfulBegin(
-  groups: readonly StatementGroup[],
-  log: Assumptions,
-): void {
-  const group = groups.find(({ rows }) =>
-    rows[0].kind === "begin" &&
-    rows[0].outcome !== "ok" &&
-    rows.some(isSuccessfulAccess)
-  );
-  if (group === undefined) return;
-  log.observe(
-    `The BEGIN on line ${
-      group.rows[0].line
-    } is not recorded as successful, but the ` +
-      "statements that follow it are read as one transaction.",
-  );
-}
-
 /** Returns the transactions by their first statements. */
 function readTransactions(
   all: readonly Statement[],
@@ -231,6 +216,13 @@ function readTransactions(
   log: Assumptions,
 ): Map<Statement, SqlTransaction> {
   const lacksId = (row: Statement): boolean => idOf(row, field) === "";
+  const bySession = Map.groupBy(
+    all,
+    (row) => hasProcesses ? row.process : idOf(row, field),
+  );
+  for (const rows of bySession.values()) {
+    settleBoundaries(rows, mapping, log);
+  }
   const hasBegins = all.some(({ kind }) => kind === "begin");
   const logsCommits = all.some(({ kind }) => kind === "commit") ||
     all.some((row) => row.kind === "begin" && lacksId(row)) &&
@@ -251,16 +243,12 @@ function readTransactions(
       );
     }
   }
-  const sessions = Map.groupBy(
-    all,
-    (row) => hasProcesses ? row.process : idOf(row, field),
-  ).values().map((rows) => {
+  const sessions = bySession.values().map((rows) => {
     const omitsBegins = lacksIds && commitsWithoutBegin(rows);
     if (omitsBegins) log.applyWithWarning("pairing", NO_BEGIN, rows[0].line);
     return groupSession(rows, field, omitsBegins);
   }).toArray();
   const allGroups = sessions.flat();
-  noteDoubtfulBegin(allGroups, log);
   const alwaysBegins = hasBegins &&
     allGroups.every(({ rows, isBegun, isRemainder }) =>
       isBegun || isRemainder || !rows.some(isEnding) || !rows.some(accessesData)
@@ -301,13 +289,16 @@ function readTransactions(
     for (const [i, group] of groups.entries()) {
       const { rows, isBegun } = group;
       if (isAutocommit(group)) {
-        for (const row of rows.filter((row) => !isEnding(row))) {
+        for (const row of rows.filter((row) => !isBoundary(row))) {
           log.apply("pairing", AUTOCOMMIT, row.line);
           transactions.set(row, transactionOf([row], undefined, reading));
         }
         continue;
       }
-      if (group.isRemainder && resumesAutocommit === undefined) {
+      if (
+        group.isRemainder && resumesAutocommit === undefined &&
+        rows.some(isSuccessfulAccess)
+      ) {
         reportRemainder(log);
       }
       const last = rows[rows.length - 1];

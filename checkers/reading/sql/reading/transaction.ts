@@ -16,7 +16,8 @@ import { isNothing } from "../../normalize/values.ts";
 import { isListOfSteps } from "../../normalize/records/pairing.ts";
 import { type RecordParts } from "../../normalize/records/parts.ts";
 import { type RecordedOperation } from "../../normalize/records/recording.ts";
-import { isAbort, isEnding } from "./sessions.ts";
+import { isEnding } from "./boundaries.ts";
+import { isAbort } from "./sessions.ts";
 import { type Commits, isSurvived, requirePossibleCommit } from "./errors.ts";
 import { accessesData, isSuccessfulAccess, type Statement } from "./words.ts";
 
@@ -127,7 +128,7 @@ function applySavepoints(
       continue;
     }
     const names = kept.map(({ kind, savepoint }) =>
-      kind === "savepoint" ? savepoint : ""
+      kind === "savepoint" || kind === "begin" ? savepoint : ""
     );
     // Only some databases distinguish quoted names by their letter case.
     const mark = names.includes(row.savepoint)

@@ -23,8 +23,11 @@ import { type Cells, COMMAND_TAG } from "../../observations/reports.ts";
 /** The patterns of folded statements. A group captures a savepoint's name. */
 const CONTROLS = [
   ["begin", /^(?:begin|start$|starttran)/],
-  ["commit", /^(?:commit|end)(?:work|tran|transaction)?$/],
-  ["rollback", /^(?:rollback|abort)(?:work|tran|transaction)?$/],
+  ["commit", /^(?:commit|end)(?:work|tran|transaction)?(?:and(?:no)?chain)?$/],
+  [
+    "rollback",
+    /^(?:rollback|abort)(?:work|tran|transaction)?(?:and(?:no)?chain)?$/,
+  ],
   ["savepoint", /^save(?:point|transaction|tran)(.*)/],
   ["undo", /^rollback(?:work|transaction)?to(?:savepoint)?(.*)/],
   ["undo", /^rollback(?:transaction|tran)(.+)/],
@@ -44,13 +47,16 @@ export const READ = /^(r|read|get|select(for(update|share))?)$/;
 /** A row of a statement log. */
 export interface Statement extends RecordedOperation {
   readonly position: number;
-  readonly kind: typeof CONTROLS[number][0] | "setting" | "read" | "write";
+  /** The effect, which `boundaries.ts` corrects where the words mislead. */
+  kind: typeof CONTROLS[number][0] | "setting" | "read" | "write";
   /** The savepoint's name, if the statement refers to one. */
   readonly savepoint: string;
   /** `unclear` is a reply that may be a success or a result, or an error. */
   readonly outcome: "ok" | "fail" | "info" | "unclear";
-  /** The outcome that `--map` gives to a transaction with this statement's error. */
-  readonly stated: "ok" | "fail" | "info" | undefined;
+  /** The outcome that `--map` or the log gives to a transaction with this statement's error. */
+  stated: "ok" | "fail" | "info" | undefined;
+  /** Whether a later error shows that no transaction was open. */
+  isAutocommit: boolean;
   /** The value that was read or written, or null. `results.ts` sets these three. */
   value: unknown;
   /** The number of rows that were returned or changed, if the log has it. */
@@ -88,9 +94,12 @@ export function parseStatement(
     f,
     position,
     kind: isSetting ? "setting" : control ?? access,
-    savepoint: pattern ? savepointOf(f, pattern, key ?? value) : "",
+    savepoint: pattern && control !== "begin"
+      ? savepointOf(f, pattern, key ?? value)
+      : "",
     outcome,
     stated: outcome === "ok" ? undefined : statedOutcome(row, mapping),
+    isAutocommit: false,
     value: null,
     count: undefined,
     cells: undefined,
