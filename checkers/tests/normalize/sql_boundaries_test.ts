@@ -183,6 +183,24 @@ Deno.test("a violation that depends on where a transaction began is a question",
   }
 });
 
+Deno.test("a driver that logs no BEGIN may have rolled back a locked COMMIT", async () => {
+  const statements = [
+    "COMMIT",
+    20,
+    `COMMIT!${LOCKED}`,
+    "SAVEPOINT s",
+    "COMMIT",
+  ];
+  const map = ["database=sqlite", "transaction.autocommit=fail"];
+  assert.equal((await checked(statements, 20, map)).valid, true);
+  const { valid, answers = [] } = await checked(statements, 10, map);
+  assert.equal(valid, "unknown");
+  const verdicts = answers.map(async ({ flags: [, entry] }) =>
+    (await checked(statements, 10, [...map, entry])).valid
+  );
+  assert.deepEqual(await Promise.all(verdicts), [false, true]);
+});
+
 Deno.test("a pass that depends on what an error undid is a question", async () => {
   const statements = ["BEGIN", 20, "INSERT!23505", "COMMIT"];
   const { valid, answers = [] } = await checked(statements, 20, []);

@@ -66,6 +66,7 @@ function savepointsBegin(
 /** Gives each statement of a session the kind that its effect has. */
 export function settleBoundaries(
   session: readonly Statement[],
+  idOf: (row: Statement) => string,
   mapping: Mapping,
   log: Assumptions,
 ): void {
@@ -101,7 +102,9 @@ export function settleBoundaries(
     }
 
     const state = row.response?.sqlError?.transaction;
-    if (state === "open" && isOpen && staysOpen(session, i)) {
+    if (state === "open" && isOpen && staysOpen(session, i, idOf)) {
+      const isUnproven = beginsImplicitly && idOf(row) === "";
+      if (isUnproven && row.stated === undefined) reportOpenCommit(row, log);
       row.kind = "setting";
     }
     if (isEnding(row)) {
@@ -125,17 +128,38 @@ const isNestedBegin = ({ response }: Statement): boolean =>
 
 /**
  * Checks whether a failed BEGIN or COMMIT is in the middle of a transaction. If
- * a BEGIN succeeds before any ending, the driver rolled the transaction back.
+ * a BEGIN succeeds before any ending, or the ID changes, the driver rolled the
+ * transaction back.
  */
-function staysOpen(session: readonly Statement[], position: number): boolean {
+function staysOpen(
+  session: readonly Statement[],
+  position: number,
+  idOf: (row: Statement) => string,
+): boolean {
   const row = session[position];
   if (isNestedBegin(row)) return true;
-  if (row.kind !== "commit") return false;
+  const next = session.at(position + 1);
+  if (row.kind !== "commit" || row.stated === "fail") return false;
+  if (next === undefined || idOf(next) !== idOf(row)) return false;
   for (let i = position + 1; i < session.length; i++) {
     if (!isBoundary(session[i]) || isNestedBegin(session[i])) continue;
     return isEnding(session[i]) && i > position + 1;
   }
-  return position + 1 < session.length;
+  return true;
+}
+
+/** Records the doubt about a failed COMMIT in a session that shows no beginnings. */
+function reportOpenCommit(
+  { line, response }: Statement,
+  log: Assumptions,
+): void {
+  const entry = `transaction.${response?.sqlError?.code}`;
+  log.alternative(
+    `The failed COMMIT on line ${line} is read as leaving its transaction ` +
+      "open. The driver may instead have rolled it back.",
+    `${entry}=fail`,
+    `${entry}=ok`,
+  );
 }
 
 /**

@@ -221,7 +221,7 @@ function readTransactions(
     (row) => hasProcesses ? row.process : idOf(row, field),
   );
   for (const rows of bySession.values()) {
-    settleBoundaries(rows, mapping, log);
+    settleBoundaries(rows, (row) => idOf(row, field), mapping, log);
   }
   const hasBegins = all.some(({ kind }) => kind === "begin");
   const logsCommits = all.some(({ kind }) => kind === "commit") ||
