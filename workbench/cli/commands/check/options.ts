@@ -181,8 +181,8 @@ export interface CheckCommandOptions extends ReportOptions {
   readonly strict: boolean;
   readonly dryRun: boolean;
   readonly asMaelstrom: boolean;
-  /** The notes about arguments that have no effect. */
-  readonly notes: readonly string[];
+  /** For each repeated flag, a sentence about the checks that it leaves out. */
+  readonly omissions: readonly string[];
   /**
    * Returns whether the command line includes the given model-specific flag.
    */
@@ -267,8 +267,8 @@ export async function parseCheckOptions(
     format,
     map: database === undefined ? map : [...map, `database=${database}`],
     ...output,
-    notes: ["model", "workload", "consistency-models"].flatMap((flag) =>
-      repetitionNotes(given, flag)
+    omissions: ["model", "workload", "consistency-models"].flatMap((flag) =>
+      describeOmissions(given, flag)
     ),
     has: (flag) => given.has(flag),
     valuesFor(checker, known = {}) {
@@ -284,13 +284,13 @@ export async function parseCheckOptions(
   };
 }
 
-/** Returns a note if a flag that selects what to check has different values. */
-function repetitionNotes(given: Arguments, flag: string): string[] {
+/** Returns a sentence if a flag that selects what to check has different values. */
+function describeOmissions(given: Arguments, flag: string): string[] {
   const names = given.textsOf(flag);
   const last = names.at(-1);
   const ignored = [...new Set(names)].filter((name) => name !== last);
   return ignored.length === 0 ? [] : [
-    `--${flag} was given more than once, so only the last, ${last}, is ` +
+    `--${flag} was given more than once, so only the last, ${last}, was ` +
     `checked. Run the command again for ${ignored.join(" and for ")}.`,
   ];
 }

@@ -6,7 +6,7 @@
  */
 import { CompactHistory } from "@glomers/checkers/encoding";
 import { historyOf } from "@glomers/checkers/files";
-import { reported } from "@glomers/checkers/findings";
+import { reported, unknownResult } from "@glomers/checkers/findings";
 import {
   type CheckResult,
   combine,
@@ -71,11 +71,24 @@ export async function check(
   );
   const verdict = verdictOn(
     prepared,
-    required ? combine(result, required) : result,
+    withOmissions(required ? combine(result, required) : result, options),
   );
   return await withStoredRun(
     { source, checker, own, history, verdict, routineNotes },
     options,
+  );
+}
+
+/** Withholds a pass if the command line asks for checks that did not run. */
+function withOmissions(
+  result: CheckResult,
+  { omissions }: CheckCommandOptions,
+): CheckResult {
+  if (result.valid !== true || omissions.length === 0) return result;
+  const headline = "Only one of the requested checks ran";
+  return combine(
+    result,
+    unknownResult("unjudged-operation", headline, omissions.join(" ")),
   );
 }
 

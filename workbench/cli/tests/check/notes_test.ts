@@ -47,3 +47,23 @@ Deno.test(
     assert.match(out, /^Client bob read 2\b.*\bbob is 1\b/ms);
   },
 );
+
+Deno.test("check: a second --model leaves a pass unknown, and a violation as it is", async () => {
+  for (const [value, twice, once] of [[1, 2, 0], [2, 1, 1]]) {
+    using folder = new CheckFolder().write(
+      "log.csv",
+      "client,op,value,start_ms,end_ms",
+      "0,write,1,0,1",
+      `1,read,${value},2,3`,
+    );
+    const codeWith = async (first: string) =>
+      (await folder.checkInProcess(
+        "log.csv",
+        `--model=${first}`,
+        "--model=register",
+        "--no-report",
+      )).code;
+    assert.equal(await codeWith("kv"), twice);
+    assert.equal(await codeWith("register"), once);
+  }
+});
