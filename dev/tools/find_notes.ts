@@ -7,7 +7,7 @@ type Node = Deno.lint.Node;
 
 /** The functions that record a note: those of `Assumptions`, and a rule's `assume`. */
 const RECORDS_NOTE =
-  /(^|\.#?)(assume|applyWithWarning|observeRoutine|(log|assumptions)\.(apply|observe))$/;
+  /(^|\.#?)(applyWithWarning|observeRoutine|withNote|notes\.push|(log|assumptions)\.(apply|observe))$|^(this\.#?)?assume$/;
 /** The name of something that holds, returns or adds notes. */
 const NAMES_NOTES = /(^|[.#])notes?(\.\w+)?$|^notesOn|Notes?$|_NOTE$/;
 /** The start of a string literal with two words. */
@@ -19,7 +19,9 @@ export function notesIn(path: string, source: string): string[] {
   const notes: Node[] = [];
   const add = (node: Node): void => {
     const [start, end] = node.range;
-    const isPart = notes.some(({ range }) => range[0] <= start && end <= range[1]);
+    const isPart = notes.some(({ range }) =>
+      range[0] <= start && end <= range[1]
+    );
     if (!isPart) notes.push(node);
   };
   const isInNotes = (node: Node): boolean => {
@@ -29,7 +31,9 @@ export function notesIn(path: string, source: string): string[] {
       "parent" in node && isInNotes(node.parent);
   };
   const addIfNote = (node: Node): void => {
-    if (PROSE.test(textOf(node)) && isInNotes(node)) add(node);
+    const isCompared = "parent" in node &&
+      node.parent.type === "BinaryExpression" && node.parent.operator !== "+";
+    if (!isCompared && PROSE.test(textOf(node)) && isInNotes(node)) add(node);
   };
   const visitor: Deno.lint.LintVisitor = {
     CallExpression(node) {
@@ -41,9 +45,15 @@ export function notesIn(path: string, source: string): string[] {
   };
   const plugin = { name: "notes", rules: { find: { create: () => visitor } } };
   Deno.lint.runPlugin(plugin, path, source);
-  return notes.map((node) =>
-    textOf(node).replace(/["`]\s*\+\s*["`]/g, "").replace(/\s+/g, " ")
-  );
+  return notes.map((node) => {
+    // A longer text is often defined just before the call that records it.
+    const [start, end] = node.range;
+    const definition = /[( ]text[,)]/.test(textOf(node))
+      ? source.lastIndexOf("const text =", start)
+      : -1;
+    return source.slice(definition < 0 ? start : definition, end)
+      .replace(/["`]\s*\+\s*["`]/g, "").replace(/\s+/g, " ");
+  });
 }
 
 /** Returns the name that a node declares or calls. */
