@@ -9,6 +9,7 @@ import { hostFields } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
 
 const NODE = `${INSTALLATION}dev/test_support/nodes/traced/python_styles.py`;
+const PROBES = `${INSTALLATION}dev/test_support/nodes/python_probes/node.py`;
 const FLAGS = "-w unique-ids --node-count 2 --time-limit 2 --rate 20 --seed a";
 
 /** The expressions that must differ between nodes and between seeds. */
@@ -23,6 +24,8 @@ const RANDOM = [
   "datetime.datetime.now()",
   "threading.get_ident()",
   "[item.number for item in set(map(Plain, range(50)))]",
+  "hash(type('Failure', (Exception,), {})())",
+  "hash(threading.Event())",
 ];
 
 function parse(args: readonly string[]): SimulatedRun {
@@ -82,7 +85,7 @@ Deno.test(
           ];
           const run = runOf(
             style,
-            `${RANDOM}, hash("a"), time.ctime()`,
+            `${RANDOM}, hash("a"), hash((1, None)), time.ctime()`,
             ...faults,
           );
           const { valid, host, hash, explanation } = await store(pool, run);
@@ -123,6 +126,34 @@ Deno.test(
         assert.equal(await isUnique("Frozen(1)"), false);
       },
     );
+    await t.step("probes give the same results as on CPython", async () => {
+      const probesIn = (text: string) => text.match(/probe: .*/g) ?? [];
+      const real = new Deno.Command("python3", {
+        args: ["-B", PROBES],
+        env: { PYTHONUNBUFFERED: "" },
+        stdin: "piped",
+        stdout: "piped",
+        stderr: "piped",
+      }).spawn();
+      await real.stdin.close();
+      const printed = new TextDecoder().decode((await real.output()).stderr);
+      const expected = probesIn(printed);
+      assert.ok(expected.length > 150, printed);
+      using folder = folderWith({});
+      const run = parse([
+        ..."-w echo --node-count 1 --time-limit 1 --host python".split(" "),
+        ...["--bin", PROBES, "--env", "PYTHONUNBUFFERED="],
+      ]);
+      const { valid, explanation } = await pool.run({
+        run,
+        storePath: folder.path,
+      });
+      assert.equal(valid, true, explanation.join());
+      const log = Deno.readTextFileSync(
+        join(folder.path, "node-logs", "n0.log"),
+      );
+      assert.deepEqual(probesIn(log), expected);
+    });
     await t.step("a traceback shows only the program", async () => {
       const { valid, explanation } = await pool.run({
         run: runOf("loop", "1 / 0"),

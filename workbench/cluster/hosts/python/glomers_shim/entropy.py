@@ -6,13 +6,14 @@ import os
 import random
 from types import ModuleType
 
-from .patching import after_import, replace
+from .patching import after_import, replace, replace_methods
 
 _CORES = 2
 _MAC_ADDRESS = 0x0242AC110002
 
 _source = random.Random(0)
 _real_seed = random.Random.seed
+_real_getrandom = getattr(os, "getrandom", None)
 _pid = 0
 
 
@@ -28,6 +29,10 @@ def _seed(self: random.Random, a: object = None, version: int = 2) -> None:
     _real_seed(self, _source.getrandbits(128) if a is None else a, version)
 
 
+def _getrandom(size: int, flags: int = 0) -> bytes:
+    return _source.randbytes(len(_real_getrandom(size, flags)))
+
+
 def _patch_uuid(uuid: ModuleType) -> None:
     # Without the system's library, `uuid1` uses `time` and `random`.
     uuid._generate_time_safe = None
@@ -38,7 +43,7 @@ def install() -> None:
     replace(
         os,
         urandom=_source.randbytes,
-        getrandom=lambda size, flags=0: _source.randbytes(size),
+        getrandom=_getrandom,
         getpid=lambda: _pid,
         getppid=lambda: 1,
         cpu_count=lambda: _CORES,
@@ -46,7 +51,7 @@ def install() -> None:
         sched_getaffinity=lambda pid: set(range(_CORES)),
     )
     random._urandom = os.urandom
-    random.Random.seed = _seed
+    replace_methods(random.Random, seed=_seed)
     random.seed = random._inst.seed
     after_import("uuid", _patch_uuid)
     after_import("_ssl", lambda ssl: replace(ssl, RAND_bytes=os.urandom))

@@ -1,7 +1,8 @@
 """Replaces memory addresses with seeded numbers in default hashes.
 
 Addresses vary between interpreters, and would determine the order of a set of
-tasks, futures, threads or instances of the program's own classes.
+tasks, futures, threads or instances of the program's own classes. The hash of
+`object` itself is replaced, so that no class needs another base or attribute.
 """
 
 from __future__ import annotations
@@ -11,16 +12,23 @@ import os
 import sys
 import threading
 from _weakref import ref
-from builtins import __build_class__
 from builtins import id as address_of
-from collections.abc import Callable
 from random import Random
 from types import CodeType, ModuleType
 
 from .channel import refuse
-from .patching import after_import, replace
+from .imitations import names_of
+from .patching import after_import, edit_native_class, replace, replace_methods
 
 _STANDARD_LIBRARY = os.path.dirname(threading.__file__)
+# The standard classes that may be loaded already, and that programs keep in sets.
+_EARLIER_CLASSES = {
+    "_thread": "LockType RLock",
+    "asyncio": "Condition Event Lock Queue Semaphore",
+    "concurrent.futures": "Future",
+    "queue": "Queue SimpleQueue",
+    "threading": "Condition Event Semaphore Thread",
+}
 
 _random = Random(0)
 # The number of each object and a reference to the object, by address.
@@ -42,15 +50,6 @@ def _number_of(value: object) -> int:
     return _numbers[address][0]
 
 
-class _SeededHash:
-    __slots__ = ()
-
-    def __hash__(self) -> int:
-        # A later base class, such as `str`, may hash by value.
-        inherited = super().__hash__()
-        return _number_of(self) if inherited == object.__hash__(self) else inherited
-
-
 def _is_program(code: CodeType) -> bool:
     path = code.co_filename
     return (
@@ -67,29 +66,27 @@ def _id(value: object) -> int:
     return address_of(value)
 
 
-def _build_class(body: Callable, name: str, /, *bases: type, **options: object) -> type:
-    if bases in ((), (object,)) and _is_program(body.__code__):
-        bases = (_SeededHash,)
-    return __build_class__(body, name, *bases, **options)
+def _seed_hashes(module: ModuleType) -> None:
+    for name in _EARLIER_CLASSES[module.__name__].split():
+        # Any change of the attribute makes the class look up its hash again.
+        getattr(module, name).__hash__ = None
+        del getattr(module, name).__hash__
 
 
 def _patch_asyncio(asyncio: ModuleType) -> None:
-    class Task(asyncio.Task):
-        __hash__ = _number_of
-
-    class Future(asyncio.Future):
-        __hash__ = _number_of
-
-    asyncio.Task = asyncio.tasks.Task = Task
-    asyncio.BaseEventLoop.create_future = lambda loop: Future(loop=loop)
-
-
-def _patch_futures(futures: ModuleType) -> None:
-    futures.Future.__hash__ = _number_of
+    """Use subclasses, because a class that is written in C keeps its own hash."""
+    task, future = (
+        type(real.__name__, (real,), names_of(real))
+        for real in (asyncio.Task, asyncio.Future)
+    )
+    asyncio.Task = asyncio.tasks.Task = sys.modules[task.__module__].Task = task
+    replace_methods(asyncio.BaseEventLoop, create_future=lambda self: future(loop=self))
 
 
 def install() -> None:
-    replace(builtins, id=_id, __build_class__=_build_class)
-    threading.Thread.__hash__ = _number_of
+    """Seed the default hash of every class that is defined from now on."""
+    replace(builtins, id=_id)
+    edit_native_class(object, __hash__=_number_of)
+    for name in _EARLIER_CLASSES:
+        after_import(name, _seed_hashes)
     after_import("asyncio", _patch_asyncio)
-    after_import("concurrent.futures", _patch_futures)

@@ -8,8 +8,8 @@ from select import select
 from types import ModuleType
 
 if sys.platform == "win32":
-    # The module behind `os`, and the folder of the standard native modules.
-    OS_MODULE, EXTENSIONS = "nt", "\\DLLs\\"
+    # The folder of the standard native modules.
+    EXTENSIONS = "\\DLLs\\"
 
     def fork() -> int:
         """Act as the child, because windows_server.py starts each node anew."""
@@ -40,7 +40,7 @@ else:
     from _signal import ITIMER_PROF, setitimer
     from functools import partial
 
-    OS_MODULE, EXTENSIONS = "posix", "/lib-dynload/"
+    EXTENSIONS = "/lib-dynload/"
     fork = os.fork
     limit_cpu_time = partial(setitimer, ITIMER_PROF)
     is_stdin_blocking = partial(os.get_blocking, 0)

@@ -14,14 +14,15 @@ from builtins import id  # The original, which `identities` replaces.
 from threading import Thread
 from types import ModuleType
 
-from .patching import after_import, replace
+from .imitations import imitate
+from .patching import after_import, replace, replace_methods
 from .scheduler import scheduler
 
 # The threads that have started and not yet ended, by their `id`.
 _alive: dict[int, Thread] = {}
 
 
-class Lock:
+class _Lock:
     def __init__(self) -> None:
         self._is_locked = False
 
@@ -52,7 +53,12 @@ class Lock:
     def __exit__(self, *error: object) -> None:
         self.release()
 
-    __enter__ = acquire
+    def __repr__(self) -> str:
+        state = "locked" if self._is_locked else "unlocked"
+        return f"<{state} _thread.lock object at {id(self):#x}>"
+
+    __enter__ = acquire_lock = acquire
+    release_lock, locked_lock = release, locked
     _at_fork_reinit = __init__
 
 
@@ -92,7 +98,8 @@ def _get_ident() -> int:
 
 
 def _patch_queue(queue: ModuleType) -> None:
-    queue.SimpleQueue = queue._PySimpleQueue
+    simple = imitate(queue.SimpleQueue, queue._PySimpleQueue)
+    queue.SimpleQueue = sys.modules[simple.__module__].SimpleQueue = simple
     queue.time = time.monotonic
 
 
@@ -113,12 +120,18 @@ def finish() -> None:
 
 
 def install() -> None:
+    lock = _thread.LockType = imitate(_thread.LockType, _Lock)
     # The locks of the import system come from `_thread`.
-    _thread.allocate_lock = threading._allocate_lock = threading.Lock = Lock
-    _thread.RLock = threading._CRLock = threading._PyRLock
-    for module in _thread, threading:
-        replace(module, get_ident=_get_ident, get_native_id=_get_ident)
+    replace(_thread, allocate_lock=lock, get_ident=_get_ident)
+    replace(threading, get_native_id=_get_ident)
+    threading.get_ident, threading._allocate_lock = _thread.get_ident, lock
+    # Before Python 3.13, this is a function, which a type expression refuses.
+    if isinstance(threading.Lock, type):
+        threading.Lock = _thread.lock = lock
+    else:
+        threading.Lock = _thread.allocate_lock
+    _thread.RLock = threading._CRLock = imitate(_thread.RLock, threading._PyRLock)
     threading._time = time.monotonic
-    Thread.start, Thread.join, Thread.is_alive = _start, _join, _is_alive
+    replace_methods(Thread, start=_start, join=_join, is_alive=_is_alive)
     after_import("queue", _patch_queue)
     start()
