@@ -3,7 +3,7 @@
  *
  * @module
  */
-type Node = Deno.lint.Node;
+type Node = Deno.lint.Node | Deno.lint.TSParameterProperty;
 
 /** The functions that record a note: those of `Assumptions`, and a rule's `assume`. */
 const RECORDS_NOTE =
@@ -67,5 +67,7 @@ function nameOf(node: Node): Node | undefined {
       return node.key;
     case "CallExpression":
       return node.callee;
+    default:
+      return undefined;
   }
 }
