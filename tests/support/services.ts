@@ -22,11 +22,15 @@ export class TimestampOracle implements Service {
   }
 }
 
+const keyOf = ({ key = null }: Body): string => canonicalJson(key);
+
 /** Returns the reply to a request, and the value that its key then has. */
 function execute(request: Body, stored: unknown): [Body, unknown] {
-  const { type, value, from, to, create_if_not_exists } = request;
+  const { type, value = null, from = null, to = null } = request;
+  const creates = type === "cas" &&
+    (request.create_if_not_exists ?? false) !== false;
   if (type === "write") return [{ type: "write_ok" }, value];
-  if (stored === undefined && !create_if_not_exists) {
+  if (stored === undefined && !creates) {
     return [{ type: "error", code: KEY_DOES_NOT_EXIST }, stored];
   }
   if (type === "read") return [{ type: "read_ok", value: stored }, stored];
@@ -37,12 +41,17 @@ function execute(request: Body, stored: unknown): [Body, unknown] {
 }
 
 export class LinearizableStore implements Service {
-  readonly #values = new Map<unknown, unknown>();
+  readonly #values = new Map<string, unknown>();
 
   apply(request: Body): Body {
-    const [reply, value] = execute(request, this.#values.get(request.key));
-    this.#values.set(request.key, value);
+    const [reply, value] = execute(request, this.#values.get(keyOf(request)));
+    this.#values.set(keyOf(request), value);
     return reply;
+  }
+
+  /** Removes a key, which no request can do. */
+  delete(key: string): void {
+    this.#values.delete(canonicalJson(key));
   }
 }
 
@@ -51,15 +60,15 @@ export class LinearizableStore implements Service {
  * seeing the same state until it sends a request that would change that state.
  */
 export class SequentialStore implements Service {
-  #latest: ReadonlyMap<unknown, unknown> = new Map();
-  readonly #views = new Map<string, ReadonlyMap<unknown, unknown>>();
+  #latest: ReadonlyMap<string, unknown> = new Map();
+  readonly #views = new Map<string, ReadonlyMap<string, unknown>>();
 
   apply(request: Body, client: string): Body {
-    const stale = this.#views.get(client)?.get(request.key);
+    const stale = this.#views.get(client)?.get(keyOf(request));
     const [staleReply, result] = execute(request, stale);
     if (canonicalJson(result) === canonicalJson(stale)) return staleReply;
-    const [reply, value] = execute(request, this.#latest.get(request.key));
-    this.#latest = new Map(this.#latest).set(request.key, value);
+    const [reply, value] = execute(request, this.#latest.get(keyOf(request)));
+    this.#latest = new Map(this.#latest).set(keyOf(request), value);
     this.#views.set(client, this.#latest);
     return reply;
   }

@@ -186,7 +186,7 @@ Deno.test("state machine: the writer of a segment's last slot stores its command
 Deno.test("state machine: a missing segment is stored by the next node that reads its slots, but not after a report", async () => {
   const cluster = await startLearner();
   fill(cluster, 8 * SEGMENT);
-  put(cluster, "segment/0", undefined);
+  cluster.linKv.delete("words/segment/0");
   report(cluster, ...Array(SEGMENT).keys());
   await cluster.pass(100);
   assert.equal(get(cluster, "segment/0"), undefined);

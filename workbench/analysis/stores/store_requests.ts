@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading, sameJson, stringifyJson } from "@glomers/common";
+import { canonicalJson, countLeading, sameJson } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { type JournalMessage, JournalView } from "../causes/journal_view.ts";
 
@@ -137,9 +137,9 @@ function executedRequests(
       // unknown from here on.
       return [];
     }
-    const { type, key, from, to, value } = request.body;
+    const { type, key, from = null, to = null, value = null } = request.body;
     if (type !== "read" && type !== "write" && type !== "cas") continue;
-    const location = `key ${stringifyJson(key ?? null)} of ${reply.from}`;
+    const location = `key ${canonicalJson(key ?? null)} of ${reply.from}`;
     const previous = latest.get(location);
     // seq-kv may apply a request to an old state, unless it changes that state.
     const isStale = stale.has(request.id) || reply.from === "seq-kv" &&
@@ -154,7 +154,7 @@ function executedRequests(
       location,
       isOk: reply.type !== "error" || isMissing,
       isUpdate: type !== "read" && reply.type !== "error" && !isStale,
-      from,
+      from: type === "cas" ? from : undefined,
       value: { read: reply.body.value, write: value, cas: to }[type],
       previous,
       request,

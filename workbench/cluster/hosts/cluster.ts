@@ -23,7 +23,7 @@ import {
 } from "../network/rpc_client.ts";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";
-import { type Service } from "../network/services.ts";
+import { serve, type Service } from "../network/services.ts";
 import { countWaits, type NodeWait } from "./waits.ts";
 
 /** How long a node has to answer `init`, in ms. */
@@ -75,9 +75,8 @@ export class Cluster {
       });
     }
     for (const [name, service] of services) {
-      network.connect(name, ({ id, src, body }) => {
-        const reply = service.handle(body, src, id);
-        network.send(name, src, { ...reply, in_reply_to: body.msg_id });
+      network.connect(name, (packet) => {
+        network.send(name, packet.src, serve(service, packet));
       });
     }
   }

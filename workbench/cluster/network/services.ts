@@ -8,8 +8,9 @@
  * @module
  */
 import { type Body, ErrorCode } from "@glomers/maelstrom";
-import { sameJson, stringifyJson } from "@glomers/common";
+import { canonicalJson, sameJson, stringifyJson } from "@glomers/common";
 import { type Random } from "@glomers/common/random";
+import { type Packet } from "./journal.ts";
 import { StaleReads } from "./stale_reads.ts";
 import { StoredValues } from "./stored_values.ts";
 
@@ -30,6 +31,13 @@ export function createServices(
     ["lww-kv", new LastWriterWinsKV(random.fork("lww-kv"))],
     ["lin-tso", new TimestampOracle()],
   ]);
+}
+
+/** Returns the body of a service's reply to a message. */
+export function serve(service: Service, { id, src, body }: Packet): Body {
+  // Maelstrom returns any `msg_id` unchecked, and null if there is none.
+  const in_reply_to = (body.msg_id ?? null) as number;
+  return { ...service.handle(body, src, id), in_reply_to };
 }
 
 const error = (code: number, text: string): Body => ({
@@ -53,6 +61,7 @@ interface ServiceResult {
 
 /**
  * Applies a request to a key. `current` is undefined if the key does not exist.
+ * As in Maelstrom, an omitted field is null.
  */
 function apply(
   request: Body,
@@ -65,22 +74,28 @@ function apply(
         ? { reply: noSuchKey() }
         : { reply: { type: "read_ok", value: current } };
     case "write":
-      return { reply: { type: "write_ok" }, write: { value: request.value } };
+      return {
+        reply: { type: "write_ok" },
+        write: { value: request.value ?? null },
+      };
     case "cas": {
       const written = {
         reply: { type: "cas_ok" },
-        write: { value: request.to },
+        write: { value: request.to ?? null },
       };
       if (current === undefined) {
-        const create = canCreate && request.create_if_not_exists === true;
+        // In Clojure, every value but false and null counts as true.
+        const create = canCreate &&
+          (request.create_if_not_exists ?? false) !== false;
         return create ? written : { reply: noSuchKey() };
       }
-      if (sameJson(current, request.from)) return written;
+      const from = request.from ?? null;
+      if (sameJson(current, from)) return written;
       return {
         reply: error(
           ErrorCode.preconditionFailed,
           `current value ${stringifyJson(current)} is not ${
-            stringifyJson(request.from)
+            stringifyJson(from)
           }`,
         ),
       };
@@ -90,7 +105,8 @@ function apply(
   }
 }
 
-const keyOf = (request: Body): string => stringifyJson(request.key ?? null);
+/** Returns a text that is the same for equal keys. */
+const keyOf = (request: Body): string => canonicalJson(request.key ?? null);
 
 /**
  * The `lin-kv` service. It applies every request immediately to its newest
@@ -102,7 +118,7 @@ class LinearizableKV implements Service {
   handle(request: Body): Body {
     const key = keyOf(request);
     const { reply, write } = apply(request, this.#values.get(key), true);
-    if (write) this.#values.set(key, write.value ?? null);
+    if (write) this.#values.set(key, write.value);
     return reply;
   }
 }
@@ -151,7 +167,7 @@ class SequentialKV implements Service {
     const { reply, write } = apply(request, current, true);
     this.#newest++;
     this.#seen.set(client, this.#newest);
-    if (write) this.#set(key, write.value ?? null);
+    if (write) this.#set(key, write.value);
     return reply;
   }
 
@@ -196,7 +212,7 @@ class Replica {
     const current = this.values.get(key)?.value;
     const { reply, write } = apply(request, current, false);
     if (write) {
-      this.values.set(key, { time: this.clock++, value: write.value ?? null });
+      this.values.set(key, { time: this.clock++, value: write.value });
     }
     return reply;
   }

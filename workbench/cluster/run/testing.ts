@@ -24,7 +24,7 @@ import {
   type Packet,
 } from "../network/journal.ts";
 import { Network, type NetworkOptions } from "../network/network.ts";
-import { createServices } from "../network/services.ts";
+import { createServices, serve } from "../network/services.ts";
 import { type KillKind } from "../disk/kill_kind.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { reportsAssertion } from "../hosts/output/assertions.ts";
@@ -259,10 +259,8 @@ export class TestCluster {
       this.#connect(id, (packet) => node.deliver(packet));
     }
     for (const [name, service] of createServices(this.random.fork("kv"))) {
-      this.#connect(name, ({ src, body }) => {
-        const reply = service.handle(body, src);
-        const replyBody = { ...reply, in_reply_to: body.msg_id };
-        this.#send(name, src, stringifyJson(replyBody));
+      this.#connect(name, (packet) => {
+        this.#send(name, packet.src, stringifyJson(serve(service, packet)));
       });
     }
     for (const id of this.ids) this.start(id);

@@ -4,7 +4,7 @@
  * @module
  */
 import { type CitedEvents, formatTime } from "@glomers/analysis/explanation";
-import { counted, stringifyJson } from "@glomers/common";
+import { counted, sameJson } from "@glomers/common";
 import { type Op } from "@glomers/checkers/history";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
@@ -374,7 +374,7 @@ function overtakerOf(
   const keyOf = (other: RecordedMessage) => index.bodyOf(other).key;
   const hasOtherKey = (other: RecordedMessage) =>
     keyOf(other) !== undefined && keyOf(message) !== undefined &&
-    stringifyJson(keyOf(other)) !== stringifyJson(keyOf(message));
+    !sameJson(keyOf(other), keyOf(message));
   return index.moments.slice(index.originOf(message)?.index, arrival.index)
     .filter(({ node, loss, message: other }) =>
       node === message.dest && loss === undefined && other !== undefined &&

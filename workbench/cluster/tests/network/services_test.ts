@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { type Body } from "@glomers/maelstrom";
 import { Random } from "@glomers/common/random";
-import { createServices } from "../../network/services.ts";
+import { Packet } from "../../network/journal.ts";
+import { createServices, serve } from "../../network/services.ts";
 
 function service(name: string, seed = "test") {
   const found = createServices(new Random(seed)).get(name);
@@ -154,4 +155,56 @@ Deno.test("services: lin-tso returns consecutive integers", () => {
   const ask = service("lin-tso");
   const next = () => ask("n0", { type: "ts" }).ts;
   assert.deepEqual([next(), next(), next()], [0, 1, 2]);
+});
+
+/** Writes a value often enough to reach both replicas of lww-kv. */
+function writeEverywhere(ask: ReturnType<typeof service>, body: Body): void {
+  for (let i = 0; i < 30; i++) ask("n0", body);
+}
+
+for (const name of ["lin-kv", "seq-kv", "lww-kv"]) {
+  Deno.test(`services: ${name} ignores the order of fields, but not of items`, () => {
+    const ask = service(name);
+    const data = { a: 1, b: [2, { c: 3, d: 4 }] };
+    const reordered = { b: [2, { d: 4, c: 3 }], a: 1 };
+    const other = { a: 1, b: [{ c: 3, d: 4 }, 2] };
+    writeEverywhere(ask, { type: "write", key: data, value: data });
+    assert.deepEqual(ask("n0", { ...read, key: reordered }).value, data);
+    assert.equal(ask("n0", { ...read, key: other }).code, 20);
+    assert.equal(ask("n0", { ...cas(other, 1), key: data }).code, 22);
+    assert.equal(ask("n0", { ...cas(reordered, 1), key: data }).type, "cas_ok");
+  });
+
+  Deno.test(`services: ${name} takes an omitted field for null`, () => {
+    const ask = service(name);
+    writeEverywhere(ask, { type: "write" });
+    const stored = { type: "read_ok", value: null };
+    assert.deepEqual(ask("n0", { type: "read", key: null }), stored);
+    assert.equal(ask("n0", { type: "cas", from: 0 }).code, 22);
+    assert.equal(ask("n0", { type: "cas" }).type, "cas_ok");
+    assert.deepEqual(ask("n0", { type: "read" }), stored);
+    writeEverywhere(ask, write(1));
+    assert.equal(ask("n0", { type: "cas", key: "x", to: 2 }).code, 22);
+  });
+}
+
+Deno.test("services: a cas creates a key unless its flag is false or null", () => {
+  for (const name of ["lin-kv", "seq-kv"]) {
+    const isCreated = (create_if_not_exists: unknown): boolean => {
+      const ask = service(name);
+      ask("n0", { type: "cas", key: "x", create_if_not_exists });
+      return ask("n0", read).type === "read_ok";
+    };
+    const flags = [true, 0, "", "false", false, null, undefined];
+    assert.deepEqual(flags.filter(isCreated), [true, 0, "", "false"]);
+  }
+});
+
+Deno.test("services: in_reply_to is the request's msg_id, or else null", () => {
+  const oracle = createServices(new Random("test")).get("lin-tso")!;
+  const replies = [0, "a", undefined].map((msg_id) => {
+    const text = JSON.stringify({ type: "ts", msg_id });
+    return serve(oracle, new Packet(0, "n0", "lin-tso", undefined, text));
+  });
+  assert.deepEqual(replies.map((body) => body.in_reply_to), [0, "a", null]);
 });
