@@ -5,14 +5,10 @@
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type Wait } from "../node_host.ts";
+import { type Frame, isMaelstroms, ownCodeIn } from "./go_frames.ts";
 
 /** Every Go executable contains this text. */
 export const GO_MARK = " Go buildinf:";
-
-interface Frame extends SourceLocation {
-  /** The function, with the path of its package. */
-  readonly name: string;
-}
 
 interface Goroutine {
   readonly id: number;
@@ -26,11 +22,6 @@ interface Goroutine {
 
 const HEADER = /^goroutine (\d+) [^[]*\[([^\],]+)/m;
 const FRAME = /^(created by )?(\S+?)(?:\([^()]*\)| in .*)?\n\t(.+\.go):(\d+)/gm;
-/** Matches the functions of the standard library and of Maelstrom's. */
-const LIBRARY =
-  /^(?:bufio|bytes|container|context|encoding|errors|fmt|internal|io|iter|log|maps|math|net|os|reflect|runtime|slices|sort|strconv|strings|sync|syscall|time|github\.com\/jepsen-io)[./]|^panic$/;
-/** Matches other dependencies, and the file that the check for races adds. */
-const FOREIGN_FILE = /@v\d|\/vendor\/|\bglomers_pauses\.go$/;
 
 /** Matches what the name of a closure adds to that of the function around it. */
 const CLOSURE = /\.func\d+$/;
@@ -41,15 +32,13 @@ function framesIn(text: string, isStart: boolean = false): Frame[] {
     .map(([, , name, file, line]) => ({ name, file, line: Number(line) }));
 }
 
-const isOwn = ({ name, file }: Frame): boolean =>
-  !LIBRARY.test(name) && !FOREIGN_FILE.test(file);
-
-const ownLocations = (frames: readonly Frame[]): SourceLocation[] =>
-  frames.filter(isOwn).map(({ file, line }) => ({ file, line }));
+const locationOf = ({ file, line }: Frame): SourceLocation => ({ file, line });
 
 /** Returns the innermost line of the node's own code in the trace of a panic. */
-export const panicLocation = (trace: string): SourceLocation | undefined =>
-  ownLocations(framesIn(trace)).at(0);
+export function panicLocation(trace: string): SourceLocation | undefined {
+  const frames = framesIn(trace);
+  return frames.filter(ownCodeIn(frames)).map(locationOf).at(0);
+}
 
 const calls = ({ frames }: Goroutine, pattern: RegExp): boolean =>
   frames.some(({ name }) => pattern.test(name));
@@ -69,7 +58,10 @@ function reasonOf(goroutine: Goroutine): string {
  * Returns the place in the node's code that started a goroutine. If a library did
  * so on its behalf, as `WaitGroup.Go` does, that is the place of the closure.
  */
-function originOf({ start, frames }: Goroutine): Frame | undefined {
+function originOf(
+  { start, frames }: Goroutine,
+  isOwn: (frame: Frame) => boolean,
+): Frame | undefined {
   if (start === undefined || isOwn(start)) return start;
   const entry = frames.findLast(isOwn);
   return entry && { ...entry, name: entry.name.replace(CLOSURE, "") };
@@ -82,20 +74,21 @@ export function waitingGoroutines(dump: string): Wait[] {
     const [frames, [start]] = [framesIn(text), framesIn(text, true)];
     return id === undefined ? [] : [{ id: Number(id), state, frames, start }];
   });
+  const isOwn = ownCodeIn(goroutines.flatMap(({ frames }) => frames));
   const reader = goroutines.find((each) =>
     calls(each, /^os\.\(\*File\)\.Read$/)
   );
   // The loop that reads stdin starts the handlers, after the line of its read.
   const isHandler = (goroutine: Goroutine): boolean => {
-    const origin = originOf(goroutine);
-    return /^github\.com\/jepsen-io/.test(goroutine.start?.name ?? "") ||
+    const origin = originOf(goroutine, isOwn);
+    return isMaelstroms(goroutine.start?.name ?? "") ||
       (reader?.frames ?? []).some(({ name, line }) =>
         name === origin?.name && line < origin.line
       );
   };
   return goroutines.flatMap((goroutine) => {
     const waitsFor = reasonOf(goroutine);
-    const frames = ownLocations(goroutine.frames);
+    const frames = goroutine.frames.filter(isOwn).map(locationOf);
     // The function of a timer should return, and only `main` waits for a group
     // of goroutines that never end.
     const shouldEnd = goroutine.start?.name === "time.goFunc" ||

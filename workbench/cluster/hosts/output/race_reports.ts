@@ -4,14 +4,11 @@
  * @module
  */
 import { type LoggedProblem, type MemoryAccess } from "@glomers/checkers/run";
+import { type Frame, ownCodeIn } from "./go_frames.ts";
 import { type TraceFormat } from "./stack_traces.ts";
 
 const ACCESS = /^(?:previous )?(?<kind>(?:atomic )?(?:read|write)) at 0x/i;
-const FRAME = /^ {2}(?<name>\S.*)\n {6}(?<file>.+\.go):(?<line>\d+)/gm;
-/** Matches the package in the name of a function. */
-const PACKAGE = /^(?:[\w.-]+\/)*[\w-]+/;
-/** Matches the files of the runtime and of downloaded modules. */
-const LIBRARY = /\/src\/(?:runtime|internal)\/|@v\d|\/vendor\//;
+const FRAME = /^ {2}(\S.*)\n {6}(.+\.go):(\d+)/gm;
 /** Matches a method of the node in Maelstrom's library. */
 const NODE_METHOD = /maelstrom\/demo\/go\.\(\*Node\)\.(\w+)\(\)$/;
 
@@ -31,8 +28,12 @@ export const raceReport: TraceFormat = {
 };
 
 /** Lists the frames of a stack, starting with the innermost. */
-const framesOf = (stack: string): Record<string, string>[] =>
-  [...stack.matchAll(FRAME)].map(({ groups = {} }) => groups);
+const framesOf = (stack: string): Frame[] =>
+  [...stack.matchAll(FRAME)].map(([, name, file, line]) => ({
+    name,
+    file,
+    line: Number(line),
+  }));
 
 /**
  * Checks whether Maelstrom's library was decoding or storing the node IDs. It
@@ -51,13 +52,10 @@ function isLibraryInit(stack: string): boolean {
 /** Locates an access in the node's own code, or else in a library. */
 function accessIn(stack: string): MemoryAccess[] {
   const frames = framesOf(stack);
-  const frame = frames.find(({ name, file }) =>
-    name.startsWith("main.") ||
-    !LIBRARY.test(file) && !file.includes(`/src/${PACKAGE.exec(name)}/`)
-  ) ?? frames.at(0);
+  const frame = frames.find(ownCodeIn(frames)) ?? frames.at(0);
   const kind = ACCESS.exec(stack)?.groups?.kind.toLowerCase();
   if (frame === undefined || kind === undefined) return [];
-  return [{ kind, location: { file: frame.file, line: Number(frame.line) } }];
+  return [{ kind, location: { file: frame.file, line: frame.line } }];
 }
 
 /** Checks whether a logged problem proves that a program has a data race. */
