@@ -68,6 +68,11 @@ export interface NodeEvents {
    */
   sentCopy?(src: string, dest: string, body: Body): void;
   /**
+   * Decides whether the node may send a message in the name of another server.
+   * If this callback is absent, it may not.
+   */
+  allowsSender?(src: string): boolean;
+  /**
    * The node violated the protocol or exited. The text is shown to the user.
    */
   failed(text: string): void;

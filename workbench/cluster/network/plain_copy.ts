@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { MAX_NAME_LENGTH } from "./unreadable_bodies.ts";
 
 /**
  * The nesting depth at which the copy is abandoned. The limit also ends the
@@ -19,7 +20,8 @@ const MAX_DEPTH = 64;
  * @returns undefined if the value is not plain data, in which case the caller
  * must serialize it. Plain data consists of object literals, arrays, strings,
  * booleans, `null`, safe integers and finite fractions. As in JSON, a field
- * whose value is `undefined` is omitted.
+ * whose value is `undefined` is omitted. Very long strings and names are
+ * excluded, because Maelstrom's limits are checked in the JSON text.
  */
 export function plainCopy<T>(value: T): T | undefined;
 export function plainCopy(value: unknown): unknown {
@@ -45,8 +47,8 @@ function isPlainScalar(value: unknown): boolean {
   if (typeof value === "number") {
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER && !Object.is(value, -0);
   }
-  return typeof value === "string" || typeof value === "boolean" ||
-    value === null;
+  if (typeof value === "string") return value.length <= MAX_NAME_LENGTH;
+  return typeof value === "boolean" || value === null;
 }
 
 function copyArray(array: unknown[], depth: number): unknown[] | undefined {
@@ -71,6 +73,7 @@ function copyObject(
   for (const key of keys) {
     const field = object[key];
     if (field === undefined) continue;
+    if (key.length > MAX_NAME_LENGTH) return undefined;
     const item = copyValue(field, depth);
     // An assignment to `__proto__` would set the prototype of the copy.
     if (item === undefined || key === "__proto__") return undefined;

@@ -15,8 +15,8 @@ export interface Envelope {
 }
 
 /**
- * Parses a message by Maelstrom's rules, which restrict the envelope's fields
- * but allow any body. The recipient validates the body.
+ * Parses a message by Maelstrom's rules for the envelope's fields. Any body is
+ * allowed, and the recipient validates it.
  *
  * @throws {TypeError} with a description of the problem and how to fix it
  */

@@ -35,12 +35,14 @@ export class NodeStdout {
   /**
    * @param fail called with an error message if the node violates the protocol
    * @param now returns the current time in ms
+   * @param allowsSender decides whether the node may use another server's name
    */
   constructor(
     private readonly id: string,
     private readonly sent: NodeEvents["sent"],
     private readonly fail: (message: string) => void,
     private readonly now: () => number,
+    private readonly allowsSender: NodeEvents["allowsSender"],
   ) {}
 
   add(bytes: Uint8Array): void {
@@ -96,7 +98,7 @@ export class NodeStdout {
     const { src, dest, body } = message;
     // A node may forward a request with the client's `src`, as Maelstrom's own
     // raft.py does, so that the reply goes straight to the client.
-    if (src !== this.id && !src.startsWith("c")) {
+    if (src !== this.id && !src.startsWith("c") && !this.allowsSender?.(src)) {
       const hint = dest === this.id
         ? '. Check whether "src" and "dest" are swapped'
         : "";

@@ -9,19 +9,19 @@ import { type Hazards } from "../test_result.ts";
 
 /** Counts the hazards of a run. Returns undefined if it has none. */
 export function countHazards(
-  { unexpected, serviceRequestsAtEnd }: RunRecord,
+  { unexpected, serviceRequestsAtEnd, maelstrom: { rejection } }: RunRecord,
 ): Hazards | undefined {
   const lateReplies = unexpected.unmatched("late").at(0)?.count ?? 0;
-  return lateReplies + serviceRequestsAtEnd === 0
+  return lateReplies + serviceRequestsAtEnd === 0 && rejection === undefined
     ? undefined
-    : { lateReplies, serviceRequestsAtEnd };
+    : { lateReplies, serviceRequestsAtEnd, ...rejection && { rejection } };
 }
 
 /** Returns a note for each kind of hazard. */
 export function hazardNotes(
-  { lateReplies, serviceRequestsAtEnd }: Hazards,
+  { lateReplies, serviceRequestsAtEnd, rejection }: Hazards,
 ): string[] {
-  const notes: string[] = [];
+  const notes: string[] = rejection === undefined ? [] : [rejection];
   if (lateReplies > 0) {
     notes.push(
       `The nodes answered ${counted(lateReplies, "request")} after the ` +
