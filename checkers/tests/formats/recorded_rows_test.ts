@@ -159,7 +159,8 @@ Deno.test("search keeps both rows of a duplicate key", async () => {
 
 Deno.test("a delete that changed no row is evidence in a test that only upserts, and so are later ones", async () => {
   assert.equal(await verdictOn(upsert, missed(remove)), false);
-  assert.equal(await verdictOn(upsert, missed(remove, false)), true);
+  const read: Body = (t) => t.read("x", 1);
+  assert.equal(await verdictOn(upsert, missed(remove, false), read), true);
   assert.equal(await verdictOn(missed(remove), upsert, remove, remove), false);
   assert.equal(await verdictOn(missed(remove), upsert, remove), true);
 });

@@ -142,7 +142,8 @@ Deno.test(
       using folder = folderWith({});
       const run = parse([
         ..."-w echo --node-count 1 --time-limit 1 --host python".split(" "),
-        ...["--bin", PROBES, "--env", "PYTHONUNBUFFERED="],
+        "--env=PYTHONUNBUFFERED=",
+        `--bin=${PROBES}`,
       ]);
       const { valid, explanation } = await pool.run({
         run,
