@@ -12,7 +12,7 @@ import { readRecords } from "../../reading/formats/read.ts";
 import { knownModel } from "../../reading/models/by_name.ts";
 import { interpret } from "../../reading/normalize/records/interpret.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
-import { anomalyTypes, type CheckResult } from "../../findings/result.ts";
+import { type CheckResult } from "../../findings/result.ts";
 import { tableCase } from "../oracles/table_orders.ts";
 import { check, readHistory } from "../../mod.ts";
 import { withDeadline } from "../../history/util/deadline.ts";
@@ -52,9 +52,10 @@ Deno.test(
         startsEmpty ? null : undefined,
       );
       counts[`${result.valid}`]++;
-      const provesNothing = /empty-transaction-graph|nothing-succeeded/.test(
-        `${anomalyTypes(result)}`,
-      );
+      const provesNothing = /empty-transaction-graph|nothing-(succeeded|read)/
+        .test(
+          `${result.findings?.map(({ type }) => type)}`,
+        );
       const valid = result.valid === "unknown" && provesNothing || result.valid;
       assert.equal(
         valid,

@@ -16,4 +16,12 @@ export const ACCEPTED_LOSSES: readonly AcceptedLoss[] = [
       truth === "valid" && verdict === "unknown" &&
       output.includes("--map rows=pages_dirtied"),
   },
+  {
+    reason:
+      "No read of the log succeeded. 8c730837 passed such a log, and so " +
+      "also a test whose reads all failed by mistake.",
+    applies: ({ truth }, { verdict, output }) =>
+      truth === "valid" && verdict === "unknown" &&
+      output.includes("No read succeeded"),
+  },
 ];

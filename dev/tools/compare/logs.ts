@@ -130,6 +130,7 @@ function generateTableLog(name: string): Log {
         keys: 10,
         sessions: 5,
         timeouts: 0.03,
+        hasPrimaryKey: true,
       }),
       level: own,
       model: own,

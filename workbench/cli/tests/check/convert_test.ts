@@ -260,7 +260,8 @@ Deno.test(
   async () => {
     using folder = new CheckFolder()
       .write("writer", ...logOf("write", 1, 1))
-      .write("reader", ...logOf("read", 2, 5));
+      .write("reader", ...logOf("read", 2, 5))
+      .write("witness", ...logOf("read", 1, 5));
     const mergeWith = (text: string, ...args: string[]) => {
       Deno.writeTextFileSync(`${folder.path}/killed`, text);
       return folder.check(
@@ -276,7 +277,7 @@ Deno.test(
     assert.equal(torn.code, 0, torn.err);
     assertMentions(torn.out, "partial last line is ignored");
     for (const text of ["", '{"type":"inv']) {
-      assert.equal((await mergeWith(text)).code, 0);
+      assert.equal((await mergeWith(text, "witness")).code, 0);
       const { out } = await mergeWith(text, "reader");
       assertMentions(out, "Unknown", "--map truncated=ignore");
       const confirmed = await mergeWith(

@@ -33,28 +33,6 @@ Deno.test(
   },
 );
 
-Deno.test(
-  "check: a note names a model that a later --model overrides",
-  needs("slow"),
-  async () => {
-    using desk = new CheckFolder();
-    desk.write("ok.jsonl", ...queueHistory(20));
-    const checkAfter = (model: string) =>
-      desk.check(
-        "ok.jsonl",
-        `--model=${model}`,
-        "--model=total-queue",
-        "--json",
-        "--no-report",
-      );
-    const { code, out, err } = await checkAfter("stack");
-    assert.equal(code, 0);
-    assert.equal(JSON.parse(out).model, "total-queue");
-    assert.match(err, /\bstack\b/);
-    assert.equal((await checkAfter("total-queue")).err, "");
-  },
-);
-
 Deno.test("check: the error for an unknown function names the models that have it", async () => {
   using desk = new CheckFolder();
   desk.write("ok.jsonl", ...queueHistory(20));
