@@ -8,11 +8,6 @@ import { type Command, formatFlag, helpFlag } from "./arguments.ts";
 import { calledAs } from "./called_as.ts";
 import { type Flag, type Flags, type UsageError } from "./flags.ts";
 
-/** Returns a flag's description, with its original name if it was renamed. */
-function helpOf(name: string, { alias, help }: Flag<unknown>) {
-  return alias ? `${help}; also accepted as \`--${name}\`` : help;
-}
-
 /** Returns the default of a flag as its help shows it, or an empty string. */
 export const defaultOf = (flag: Flag<unknown>): string =>
   flag.defaultText ??
@@ -81,7 +76,7 @@ export function formatFlagRows(
   flags: Iterable<readonly [name: string, flag: Flag<unknown>]>,
 ): string[] {
   return Array.from(flags, ([name, flag]) => {
-    const words = plain(helpOf(name, flag));
+    const words = plain(flag.help);
     const value = plain(defaultOf(flag));
     return formatHelpRow(
       `${flag.short === undefined ? "      " : "  "}${formatFlag(name, flag)}`,
@@ -114,9 +109,7 @@ export function formatFlagList(flags: Flags): string {
     const byDefault = text === ""
       ? ""
       : `. Default: ${isWords ? text : `\`${text}\``}`;
-    return `- \`${formatFlag(name, flag)}\`: ${
-      helpOf(name, flag)
-    }${see}${byDefault}`;
+    return `- \`${formatFlag(name, flag)}\`: ${flag.help}${see}${byDefault}`;
   }).join("\n");
 }
 
