@@ -17,6 +17,10 @@ export function codeOf({ error }: Pick<Op, "error">): number | undefined {
 /** Checks whether an operation ended with the error code for a timeout. */
 export const isTimeout = (op: Op): boolean => codeOf(op) === ErrorCode.timeout;
 
+/** Checks whether a node refused an operation because it has no handler. */
+export const isUnsupported = (op: Op): boolean =>
+  codeOf(op) === ErrorCode.notSupported;
+
 /** Checks whether an error's code or text mentions a timeout. */
 export const mentionsTimeout = (op: Op): boolean =>
   isTimeout(op) || /time[ds]?[\s_-]*out/i.test(stringifyJson(op.error ?? ""));

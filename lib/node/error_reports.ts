@@ -4,7 +4,7 @@
  * @module
  */
 import { DiskError } from "./disk.ts";
-import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { ErrorCode, RpcError, textOf } from "../protocol/errors.ts";
 import { stringify } from "../protocol/json.ts";
 import { type Body, type Message } from "../protocol/messages.ts";
 import { json, type Shape } from "../protocol/shapes.ts";
@@ -92,15 +92,6 @@ export function traceOf(error: unknown): string {
   }
   const { stack, message } = error;
   return stack.includes(message) ? stack : `${error}\n${stack}`;
-}
-
-/** Converts any thrown value to text, even an object without `toString`. */
-function textOf(value: unknown): string {
-  try {
-    return String(value);
-  } catch {
-    return Object.prototype.toString.call(value);
-  }
 }
 
 /** Returns the message of a failed assertion as one line. */

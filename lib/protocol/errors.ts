@@ -131,3 +131,14 @@ export function isCode(error: unknown, code: number): boolean {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Converts any thrown value to text. An object without a text of its own becomes JSON. */
+export function textOf(value: unknown): string {
+  try {
+    const isPlain = typeof value === "object" && value !== null &&
+      (!value.toString || value.toString === Object.prototype.toString);
+    return String(isPlain ? JSON.stringify(value) : value);
+  } catch {
+    return Object.prototype.toString.call(value);
+  }
+}

@@ -65,4 +65,9 @@ export {
   MAX_CALM_SHARE,
   type QueueSummary,
 } from "../run/overload/queues.ts";
-export { describeWaits, type NodeWait, rankWaits } from "../hosts/waits.ts";
+export {
+  describeWaits,
+  type NodeWait,
+  placeOf,
+  rankWaits,
+} from "../hosts/waits.ts";

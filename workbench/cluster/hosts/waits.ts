@@ -39,7 +39,8 @@ export function rankWaits(
   );
 }
 
-const placeOf = ({ file, line }: SourceLocation): string =>
+/** Names a line, as in `echo.ts:12`. */
+export const placeOf = ({ file, line }: SourceLocation): string =>
   `${file.split(/[\\/]/).at(-1)}:${line}`;
 
 function describePlace(waits: readonly NodeWait[]): string {

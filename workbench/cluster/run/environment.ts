@@ -34,6 +34,8 @@ export interface RunEnvironment {
   readonly meter?: Meter;
   /** Whether to find out where the nodes wait, if a request got no reply. */
   readonly findsWaits?: boolean;
+  /** Whether the run is a replay for that purpose, which needs no such reason. */
+  readonly followsAwaits?: boolean;
   /** Whether the run continues until each silent node answers or clearly hangs. */
   readonly probes?: boolean;
   /** A source of faults that reacts to the events of the run. */

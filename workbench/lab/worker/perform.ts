@@ -133,6 +133,8 @@ async function performOnce(
       ),
     main: source.main,
     loops,
+    // The page repeats a run that timed out, whether in a loop or in a wait.
+    importTimeout: job.loopLimit,
     wantsFigures: document !== undefined,
     findsWaits: document !== undefined,
     onMessage,

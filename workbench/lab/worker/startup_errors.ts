@@ -7,6 +7,7 @@
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Program } from "@glomers/maelstrom";
 import { type LoadedProgram, ProgramError } from "@glomers/cluster/loader";
+import { RunError } from "@glomers/common";
 import { placeIn } from "./program.ts";
 
 /** The error that a program threw while it started a node in one run. */
@@ -57,12 +58,16 @@ export class StartupErrors {
   }
 
   /**
-   * Adds the program's line to a run's error, if the startup error caused it.
+   * Adds the program's line to a run's error, if the startup error caused it or
+   * its text names one.
    */
   locate(error: unknown): unknown {
     const message = messageOf(error);
     const thrown = this.#thrown;
-    if (thrown === undefined || !message.includes(thrown.message)) return error;
+    if (thrown === undefined || !message.includes(thrown.message)) {
+      const place = error instanceof RunError ? placeIn(message) : undefined;
+      return place ? new ProgramError(message, place) : error;
+    }
     if (thrown instanceof ProgramError) return thrown;
     return new ProgramError(message, placeIn(thrown.stack ?? ""));
   }

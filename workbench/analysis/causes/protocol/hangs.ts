@@ -8,10 +8,16 @@ import {
   type Draft,
   type Finding,
   isHang,
+  say,
   traitsOf,
 } from "@glomers/checkers/findings";
 import { isClient } from "@glomers/checkers/history";
-import { describeWaits, type NodeWait, rankWaits } from "@glomers/cluster";
+import {
+  describeWaits,
+  type NodeWait,
+  placeOf,
+  rankWaits,
+} from "@glomers/cluster";
 import { type JournalMessage, sentDuring } from "../journal_view.ts";
 import { operationsOf } from "../steps.ts";
 import { type FailedRequest } from "./failures.ts";
@@ -119,7 +125,7 @@ function subjectOf(
   draft: Outline,
 ): string | undefined {
   const { steps = [], operations = [] } = draft;
-  if (!isHang(draft)) {
+  if (!isHang(draft) && draft.type !== "no-handler") {
     return run.operations.find(({ index, completed = index }) =>
       operations.includes(index) || operations.includes(completed)
     )?.node;
@@ -136,7 +142,22 @@ export const mayShowWaits = (draft: Draft): boolean =>
 export const waitLines = (traffic: Traffic, draft: Outline): string[] =>
   describeWaits(suspectWaits(traffic), subjectOf(traffic, draft));
 
-/** Adds those lines to a finding. */
+/** Adds the line at which a node's setup waits to a finding about a missing handler. */
+export function withSetUpWait(traffic: Traffic, draft: Draft): Draft {
+  if (draft.type !== "no-handler") return draft;
+  const node = subjectOf(traffic, draft);
+  const location = traffic.run.waits
+    ?.find((wait) => wait.isInSetUp && wait.node === node)?.frames[0];
+  return location === undefined ? draft : {
+    ...draft,
+    headline: say`${draft.headline}, and its setup still waits at ${
+      placeOf(location)
+    }`,
+    location,
+  };
+}
+
+/** Adds the places at which the nodes wait to a finding. */
 export function withWaits(traffic: Traffic, draft: Draft): Draft {
   const waits = suspectWaits(traffic);
   if (waits.length === 0) return draft;

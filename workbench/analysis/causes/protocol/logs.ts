@@ -31,7 +31,8 @@ export function quotes(
   { reply }: Rejection,
   { kind, text }: LoggedProblem,
 ): boolean {
-  const message = text.replace(/^\S+: /, "").replace(/…$/, "");
+  const message = text.replace(/^(?:\S+|a value without a stack trace): /, "")
+    .replace(/…$/, "");
   return kind === "exception" && `${reply.body.text}`.includes(message);
 }
 

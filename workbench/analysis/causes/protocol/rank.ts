@@ -26,6 +26,7 @@ import {
   isHiddenBySilence,
   mayShowWaits,
   waitLines,
+  withSetUpWait,
   withWaits,
 } from "./hangs.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
@@ -94,7 +95,11 @@ export function withProtocolBugs(
   const isMisaddressed = leading.some(({ draft }) =>
     draft.called === "in-reply-to"
   );
+  // An exception that fails the run by itself may also explain its first finding.
+  const isCause = (finding: Finding): boolean =>
+    bugs.some((bug) => isSameException(bug, finding) && isUrgent(bug));
   const own = run.findings
+    .toSorted((a, b) => Number(isCause(b)) - Number(isCause(a)))
     .filter(({ type }) => !(isMisaddressed && type === "unexpected-reply"))
     .map((finding): Draft => {
       if (finding.type === "exception") return withRequest(finding, bugs);
@@ -122,7 +127,7 @@ export function withProtocolBugs(
     ...leading.filter(isUrgent).map(draftOf),
     ...own,
     ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
-  ];
+  ].map((draft) => withSetUpWait(traffic, draft));
   // Only the first finding is printed in full. If it is about something else, or
   // the run is valid, the lines at which the nodes wait need a note.
   const showsWaits = drafts.length > 0 && mayShowWaits(drafts[0]);

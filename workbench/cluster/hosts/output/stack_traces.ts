@@ -118,11 +118,13 @@ const javaScriptOrJvm: TraceFormat = {
 const THROWN_VALUE =
   /^(?:\S*: (?:handling .*?|\w+)|uncaught|unhandled rejection): (a value without a stack trace:.*)$/;
 
+/** The simulator adds a frame for the `throw` statement, if it knows it. */
 const thrownValue: TraceFormat = {
   start: THROWN_VALUE,
-  continues: () => false,
-  parse: ([line]) => ({
+  continues: isFrame,
+  parse: ([line, ...frames]) => ({
     text: line.replace(THROWN_VALUE, "$1"),
+    location: ownScriptLocation(frames),
     hasEscaped: true,
   }),
 };

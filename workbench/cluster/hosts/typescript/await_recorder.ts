@@ -56,6 +56,8 @@ export class AwaitRecorder {
   /** The suspended calls, with the time at which each reached its `await`. */
   readonly #suspended = new Map<Call, number>();
   #current: Evaluation | undefined;
+  /** The call of the program's function, until it returns. */
+  #setUp: Call | undefined;
 
   /** @param files the program's own modules, unless it is a function */
   constructor(
@@ -83,6 +85,18 @@ export class AwaitRecorder {
       events.sent(src, dest, body, text);
     };
     return { ...events, sent, sentCopy: undefined };
+  }
+
+  /** Runs the synchronous part of the program's function. */
+  aroundSetUp(program: () => unknown): void {
+    const calls: Call[] = [];
+    this.#current = { outer: undefined, calls };
+    const result = program();
+    this.#current = undefined;
+    if (!(result instanceof Promise)) return;
+    // The function itself is the last call that reaches an `await`.
+    this.#setUp = calls.at(-1);
+    result.finally(() => this.#setUp = undefined);
   }
 
   /** Runs the synchronous part of the handling of a message. */
@@ -132,7 +146,10 @@ export class AwaitRecorder {
     );
   }
 
-  /** Lists the long waits of timers, and of handlers that owe no reply. */
+  /**
+   * Lists the wait of the setup, and the long waits of timers and of handlers that
+   * owe no reply.
+   */
   #backgroundWaits(): Wait[] {
     const awaited = new Set([
       ...[...this.#requests.values()].flatMap(({ calls }) => calls.slice(-1)),
@@ -140,10 +157,14 @@ export class AwaitRecorder {
     ]);
     return [...this.#suspended]
       .filter(([call, since]) =>
+        call === this.#setUp ||
         !awaited.has(call) && since + LONG_WAIT <= this.now()
       )
-      .map(([call]) => stackOf([call]))
-      .filter((stack) => !isIdle(stack))
-      .map((stack) => ({ ...waitAt(stack), isBackground: true }));
+      .filter(([call]) => !isIdle(stackOf([call])))
+      .map(([call]) => ({
+        ...waitAt(stackOf([call])),
+        isBackground: true,
+        ...call === this.#setUp && { isInSetUp: true },
+      }));
   }
 }

@@ -41,6 +41,8 @@ export interface TypeScriptSettings {
   readonly onNodeRun?: (id: string, time: number) => void;
   /** Whether to follow the handlers through their `await`s, which is slow. */
   readonly followsAwaits?: boolean;
+  /** The real time that a module may wait at its top level, in ms. */
+  readonly importTimeout?: number;
   /** Wraps the handling of each message by a TypeScript node. */
   readonly aroundReceive?: SimulatedOptions["aroundReceive"];
   /** Called when a TypeScript node reads a numeric option. */
@@ -58,6 +60,7 @@ export async function typeScriptLauncher(
     locals,
     onNodeRun,
     followsAwaits,
+    importTimeout,
     aroundReceive,
     onOption,
     onHandler,
@@ -93,6 +96,7 @@ export async function typeScriptLauncher(
         disk: diskOf(run, options),
         program: states?.program ?? followed ?? program,
         awaits,
+        importTimeout,
         record: states && (() => new IncarnationRecorder(states, id)),
         log: limitedLog(id, logBudget, options.log, events.failed),
         id,

@@ -41,7 +41,9 @@ export function markerOf(
   };
   const dropped = droppedIn(finding);
   const located = errorMarker(finding.location, main);
-  const isWait = isHang(finding) || traitsOf(finding).category === "liveness";
+  // A missing handler has a line only if the setup waits there.
+  const isWait = isHang(finding) || finding.type === "no-handler" ||
+    traitsOf(finding).category === "liveness";
   return (located && isWait ? { ...located, label: "stuck" } : located) ??
     mark(dropped, `${dropped.length} dropped`) ??
     mark(repliesIn(document, finding), replyLabel(finding)) ??

@@ -234,6 +234,20 @@ test("an error at the top level is reported with its location", async (page) => 
   assert.match(failure.message, /fetch\(\).*node\.send\(\)/);
 });
 
+test("the repetition of a run that timed out names a wait at the top level", async (page) => {
+  const answer = await perform(page, {
+    run: parseRun([...flags.split(" "), "--program", "x.ts"]),
+    source: {
+      main: "x.ts",
+      files: {
+        "x.ts": "export default () => {};\nawait new Promise(() => {});",
+      },
+    },
+    loopLimit: 50,
+  });
+  assert.partialDeepStrictEqual(answer, { failure: { file: "x.ts", line: 2 } });
+});
+
 test("syntax and import errors get a location, although the browser provides none", async (page) => {
   assert.partialDeepStrictEqual(
     await failed(page, { "mine/x.ts": "const a = 1;\n\nconst a = 2;" }),

@@ -17,6 +17,7 @@
 import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
+import { LineMarks } from "../line_marks.ts";
 import { GlobalVariables, removeAccessors } from "./global_variables.ts";
 import { createNodeConsole } from "./node_console.ts";
 import { type NodeProcess } from "./node_process.ts";
@@ -85,6 +86,7 @@ export const outsideScopes = <T>(action: () => T): T =>
 
 export class NodeScope {
   readonly timers: Timers;
+  readonly marks: LineMarks = new LineMarks();
   /** The local time at which the incarnation started. */
   readonly #startedAt: number;
   #random: Random | undefined;

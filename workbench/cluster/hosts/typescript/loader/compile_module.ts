@@ -27,6 +27,7 @@ import { exposeAwaits } from "./expose_awaits.ts";
 import { exposeLocals } from "./expose_locals.ts";
 import { exposeVariables } from "./expose_variables.ts";
 import { type Registrations } from "./loaded_program.ts";
+import { markLines } from "./mark_lines.ts";
 import {
   type ImportedName,
   ModuleInterface,
@@ -137,6 +138,7 @@ export function compileModule(
     return `[${JSON.stringify(name)},${getter}]`;
   });
   const dynamicRequests = rewriteExpressions(tree, accessors, edits);
+  markLines(tree, edits, `${INSTANCE}.marks`, file);
   const hasProbe = typeof instrumentation === "string";
   if (instrumentation === "awaits") {
     exposeAwaits(tree, edits, `${INSTANCE}.probe`, file);

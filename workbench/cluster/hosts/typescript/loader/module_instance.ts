@@ -169,6 +169,10 @@ class ModuleInstance {
     this.#error = error;
   }
 
+  get marks(): NodeScope["marks"] {
+    return this.registry.scope.marks;
+  }
+
   get probe(): object | undefined {
     return this.registry.probe;
   }

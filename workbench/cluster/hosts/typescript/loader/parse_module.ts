@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Node, type Options, parse, type Program } from "acorn";
+import { type Node, type Options, parse, type Program, tokenizer } from "acorn";
 import { ProgramError } from "./program_error.ts";
 
 /** A syntax error in the form that acorn throws. */
@@ -37,16 +37,40 @@ export function parseModule(
     });
   } catch (error) {
     if (!isAcornError(error)) throw error;
-    const { message, loc: { line, column }, pos, raisedAt } = error;
-    const problem = message.replace(/ \(\d+:\d+\)$/, "");
-    const token = problem === "Unexpected token"
-      ? ` '${code.slice(pos, raisedAt)}'`
-      : "";
-    throw ProgramError.at(
-      { file, line, column: column + 1 },
-      `${problem}${token}.`,
-    );
+    throw programErrorOf(error, code, file);
   }
+}
+
+/** Returns the error for the first unclosed string. The text may have types. */
+export function findUnclosedString(
+  text: string,
+  file: string,
+): ProgramError | undefined {
+  try {
+    Array.from(tokenizer(text, { ecmaVersion: "latest" }));
+  } catch (error) {
+    if (!isAcornError(error)) throw error;
+    // Any other error may be due to syntax that only TypeScript has.
+    if (error.message.startsWith("Unterminated string")) {
+      return programErrorOf(error, text, file);
+    }
+  }
+  return undefined;
+}
+
+function programErrorOf(
+  { message, loc: { line, column }, pos, raisedAt }: AcornError,
+  code: string,
+  file: string,
+): ProgramError {
+  const problem = message.replace(/ \(\d+:\d+\)$/, "");
+  const token = problem === "Unexpected token"
+    ? ` '${code.slice(pos, raisedAt)}'`
+    : "";
+  return ProgramError.at(
+    { file, line, column: column + 1 },
+    `${problem}${token}.`,
+  );
 }
 
 /** Returns the line on which a syntax node or a token starts. */

@@ -9,6 +9,7 @@ import { decode } from "@jridgewell/sourcemap-codec";
 // @ts-types="sucrase"
 import { transform, type TransformResult } from "sucrase/dist/index.js";
 import { messageOf } from "@glomers/maelstrom/basics";
+import { findUnclosedString } from "./parse_module.ts";
 import { ProgramError } from "./program_error.ts";
 import { inspectSyntax } from "./typescript_syntax.ts";
 
@@ -29,6 +30,7 @@ export const withoutShebang = (text: string): string =>
 export function transpileQuickly(text: string, file: string): string {
   if (JAVASCRIPT.test(file)) return text;
   const { namespace, parameterProperties } = withPosition(
+    text,
     file,
     () => inspectSyntax(text),
   );
@@ -49,7 +51,7 @@ export function transpileQuickly(text: string, file: string): string {
  */
 export function stripTypes(text: string, file: string): string {
   if (JAVASCRIPT.test(file)) return text;
-  const result = withPosition(file, () =>
+  const result = withPosition(text, file, () =>
     transform(text, {
       transforms: ["typescript"],
       disableESTransforms: true,
@@ -60,10 +62,13 @@ export function stripTypes(text: string, file: string): string {
 }
 
 /** Calls Sucrase, and converts its error to a {@linkcode ProgramError}. */
-function withPosition<T>(file: string, action: () => T): T {
+function withPosition<T>(text: string, file: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
+    // Sucrase lets a string span lines, so it fails somewhere else.
+    const unclosed = findUnclosedString(text, file);
+    if (unclosed !== undefined) throw unclosed;
     const match = SYNTAX_ERROR.exec(messageOf(error));
     if (match === null) throw ProgramError.at({ file }, messageOf(error));
     const [, problem, line, column] = match;

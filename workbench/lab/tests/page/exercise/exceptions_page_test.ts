@@ -1,4 +1,4 @@
-/** A browser test of the exceptions that fail a stage. */
+/** Browser tests of the exceptions and other mistakes that fail a stage. */
 import assert from "node:assert/strict";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
 import { needs } from "@glomers/test-support";
@@ -36,3 +36,42 @@ testPage(
   },
   needs("slow"),
 );
+
+const FOREVER = "await new Promise(() => {});";
+
+/** A line in the setup or in the handler, and the text that reports it. */
+const MISTAKES = [
+  { handler: 'const text = "open;', report: /line 5: Unterminated string/ },
+  { handler: "throw { code: 11 };", report: /n0 threw .*{"code":11}/ },
+  { handler: 'throw new Error("boom");', report: /n0 threw Error: boom/ },
+  { setUp: FOREVER, report: /its setup still waits at echo\.ts:2/ },
+];
+
+testPage("mistakes: each gets its own line and text", async () => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/1"));
+  const { page, problems } = shown;
+  for (const { setUp = "", handler = "", report } of MISTAKES) {
+    await write(
+      page,
+      `export default async function (node) {
+        ${setUp}
+        node.serve("echo", {
+          echo: ({ echo }) => {
+            ${handler}
+            return { type: "echo_ok", echo };
+          },
+        });
+      }`,
+    );
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    await page.locator(".cm-line.marked", { hasText: setUp + handler })
+      .waitFor();
+    await page.locator(".check-result[data-status=failed]").waitFor();
+    assert.match(
+      await page.locator(".finding h3, .note.error").innerText(),
+      report,
+    );
+  }
+  assert.deepEqual(problems, []);
+}, needs("slow"));
