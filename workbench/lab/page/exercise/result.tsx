@@ -16,6 +16,7 @@ import { counted } from "@glomers/common";
 import { SentenceText, type Stepping } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";
+import { FlyIoPerformance } from "./result/fly_io_figures.tsx";
 import { Performance } from "./result/performance.tsx";
 import { LineLink, RunView } from "./result/run_view.tsx";
 import { SeedDots } from "./result/seed_dots.tsx";
@@ -140,6 +141,9 @@ export function Result(
           >
             {lineLink}
           </RunView>
+        )}
+        {outcomes && state.flyIoFigures && (
+          <FlyIoPerformance stage={stage} figures={state.flyIoFigures} />
         )}
         {result?.figures && !hasFailedFlyIo && (
           <Performance

@@ -10,6 +10,7 @@ import {
   type Activity,
   checkStage,
   failed,
+  type FlyIoFigures,
   type Level,
   levelOf,
   needsFlyIoTest,
@@ -80,6 +81,8 @@ export interface CheckState {
   readonly activity?: Activity;
   /** The outcomes of the levels that have been tried. */
   readonly outcomes?: Outcomes;
+  /** The figures of fly.io's test, if it has run separately. */
+  readonly flyIoFigures?: FlyIoFigures;
   /** The reason why the program could not be loaded or run to its end. */
   readonly error?: ErrorReport;
   readonly shown?: ShownRun;
@@ -187,7 +190,9 @@ export class StageCheck {
       }),
       onProgress: (result) => {
         activity.follow(result);
-        if (level === "strict" && !signal.aborted) this.#progress(result);
+        if (signal.aborted) return;
+        if (level === "strict") this.#progress(result);
+        else this.#update({ flyIoFigures: result.flyIoFigures });
         showActivity();
       },
     };

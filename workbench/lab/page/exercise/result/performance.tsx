@@ -67,8 +67,8 @@ export function Performance({ stage, figures, range, exceeded }: {
           : "were measured in a separate run"} without faults, with{" "}
         {counted(nodeIds.length, "node")} and{" "}
         {latencyMs === 0 ? "no" : `a ${latencyMs} ms`} network delay.{" "}
-        {latencyDefinition(stage)} {formatShare(answered)}{" "}
-        of the requests were answered.
+        {latencyDefinition(stage)} In {range ? "the first" : "that"} run,{" "}
+        {formatShare(answered)} of the requests were answered.
         {bytesPerOp > 0 &&
           ` The servers sent each other ${
             count(Math.round(bytesPerOp))

@@ -58,6 +58,40 @@ testPage(
   needs("slow"),
 );
 
+/** Hangs after 100 values, which fly.io's test tolerates. */
+const HANGS_LATE = `import { json, message } from "glomers";
+const gossip = message("gossip", { value: json });
+export default function (node) {
+  const seen = new Set();
+  node.on(gossip, ({ value }) => void seen.add(value));
+  node.serve("broadcast", {
+    topology: () => ({ type: "topology_ok" }),
+    read: () => ({ type: "read_ok", messages: [...seen] }),
+    async broadcast({ message: value }) {
+      if (seen.size >= 100) await new Promise(() => {});
+      seen.add(value);
+      for (const peer of node.peers) node.send(peer, gossip({ value }));
+      return { type: "broadcast_ok" };
+    },
+  });
+}`;
+
+testPage(
+  "levels: the figures under fly.io's command show its unanswered requests",
+  async () => {
+    await using site = new Site();
+    await using shown = await show(site.address("#exercise/3b"));
+    const { page, problems } = shown;
+    await write(page, HANGS_LATE);
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    const figures = page.locator(".fly-io");
+    await figures.getByText(/9\d(\.\d+)?% of the requests/).click();
+    assert.match(await figures.innerText(), /--rate 10.*Median latency/s);
+    assert.deepEqual(problems, []);
+  },
+  needs("slow"),
+);
+
 /** Forgets how to echo after more time than the strict check's runs take. */
 const FAILS_LATE = `export default function (node) {
   node.serve("echo", {
