@@ -68,10 +68,9 @@ export function drawNames(picture: DrawContext): void {
     .map(({ y }) => y);
   for (const { kind, name, y } of names) {
     const isClient = kind === "client";
-    if (
-      isClient && taken.some((takenY) => Math.abs(takenY - y) < NAME_HEIGHT)
-    ) {
-      continue;
+    if (isClient) {
+      if (taken.some((takenY) => Math.abs(takenY - y) < NAME_HEIGHT)) continue;
+      taken.push(y);
     }
     canvas.fillStyle = kind === "node" ? colors.foreground : colors.soft;
     const text = truncateToWidth(

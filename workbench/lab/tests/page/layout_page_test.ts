@@ -75,6 +75,21 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
       before: RECORD_CANVAS_TEXT + REDUCE_MOTION,
     });
 
+  await t.step("a long word in a title stays whole", async () => {
+    await using shown = await open("#lesson/broadcast/2_until_heard");
+    const { page } = shown;
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByRole("heading", { name: /^Acknowledgments/ }).waitFor();
+    const lines = await page.evaluate(`{
+      const word = new Range();
+      const text = document.querySelector("h1").firstChild;
+      word.setStart(text, 0);
+      word.setEnd(text, text.data.indexOf(" "));
+      word.getClientRects().length;
+    }`);
+    assert.equal(lines, 1);
+  });
+
   for (const { kind, step, stage } of PICTURES) {
     await t.step(`the ${kind} picture in a lesson and its report`, async () => {
       await using shown = await open(failingRunOf(step));
