@@ -37,6 +37,7 @@ import { combine, type History, type Op } from "@glomers/checkers/history";
 import { type Exercised, formatCaveats } from "@glomers/checkers/run";
 import { type FaultScript } from "@glomers/cluster/faults";
 import {
+  describeCapacity,
   type RunOptions,
   standingFaultsOf,
   withStoredNames,
@@ -192,6 +193,9 @@ export function settingsOf(options: RunOptions): Setting[] {
       { key, storedName, fault },
     ) => [storedName, { fault: fault.describe(options[key]) }]),
   );
+  if (options.capacity !== undefined) {
+    faults.set("capacity", { fault: describeCapacity(options.capacity) });
+  }
   return Object.entries(withStoredNames(options)).flatMap(([name, value]) =>
     value === undefined || value === false ||
       (Array.isArray(value) && value.length === 0)

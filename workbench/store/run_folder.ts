@@ -99,6 +99,9 @@ function isCreatorRunning(folder: string): boolean {
 /** The file name of a run's HTML report. */
 export const REPORT = "report.html";
 
+/** The store's folder for the pages of sweeps, which are named like runs. */
+export const SWEEPS = "sweeps";
+
 /** The tool that wrote a run's folder. */
 export type Author = "workbench" | "jepsen";
 

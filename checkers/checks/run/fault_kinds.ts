@@ -155,6 +155,17 @@ export function mayHaveEffect(nemesis: string, ...effects: Effect[]): boolean {
   return kind === undefined || effects.includes(kind.effect);
 }
 
+/** Names the faults of a script's steps, like the nemeses with the same effect. */
+export function nameScriptedFaults(
+  steps: readonly { readonly do: string }[],
+): string[] {
+  const kinds = new Set(steps.flatMap((step) => kindOfStep(step) ?? []));
+  return [...kinds].map(({ effect, noun }) =>
+    RANDOM_KINDS.find((kind) => kind.effect === effect)?.nemesis?.label ??
+      `${noun}s`
+  );
+}
+
 /** Names some nemeses, as in `network partitions, node pauses`. */
 export const describeFaultKinds = (nemeses: readonly string[]): string =>
   nemeses.map((name) => kindOfNemesis(name)?.nemesis?.label ?? name).join(", ");

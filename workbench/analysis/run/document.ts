@@ -102,7 +102,7 @@ export interface Variables {
 export interface Setting {
   readonly name: string;
   readonly value: string;
-  /** The fault that the setting imposes on the whole run, such as `2% message loss`. */
+  /** The fault or limit that the setting imposes on the whole run, such as `2% message loss`. */
   readonly fault?: string;
 }
 

@@ -27,20 +27,16 @@ export interface ListedRun {
    * progress. `unread` means that the server has not read the run's files yet.
    */
   readonly state: "judged" | "under way" | "damaged" | "unread";
-  /** The tool that wrote the run. */
-  readonly author: "workbench" | "jepsen";
+  /** The tool that wrote the run. A sweep is one page, and `id` is its path. */
+  readonly author: "workbench" | "jepsen" | "sweep";
   /** The number of nodes, if known. */
   readonly nodes?: number;
   readonly seed?: string;
-  /** The kinds of fault that were injected, separated by commas. */
-  readonly nemesis?: string;
-  /** The kinds of fault in `nemesis`, as an array. */
-  readonly faults?: readonly string[];
   /**
-   * Descriptions of the faults that lasted for the whole run, such as `5%
-   * message loss`.
+   * The faults and limits of the run, such as `network partitions` or `5% message
+   * loss`, or the settings that a sweep varied.
    */
-  readonly mishaps?: readonly string[];
+  readonly conditions?: readonly string[];
   readonly msgsPerOp?: number;
   /**
    * The median latency in ms. For broadcast, latency is the time that a value
@@ -53,7 +49,7 @@ export interface ListedRun {
    * verdict.
    */
   readonly told?: string;
-  /** The headline of the first finding. */
+  /** The headline of the first finding, or that of a sweep. */
   readonly headline?: Sentence;
   /** The file that the nodes ran. */
   readonly program?: string;

@@ -67,6 +67,7 @@ export {
 export { isModulePath, objectsWith } from "../base/user_file.ts";
 export {
   CALM_VALUES,
+  describeCapacity,
   describeStandingFaults,
   FAULT_ROWS,
   standingFaultsOf,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { counted } from "@glomers/common";
 import { type StandingFault } from "./option.ts";
 import {
   defaultsOf,
@@ -27,6 +28,10 @@ export const CALM_VALUES: Partial<OptionValues> = defaultsOf(
 /** Returns the standing faults that a run has. */
 export const standingFaultsOf = (run: Partial<OptionValues>): FaultRow[] =>
   FAULT_ROWS.filter((row) => isSet(row, run));
+
+/** Names the limit that `--capacity` sets. */
+export const describeCapacity = (capacity: number): string =>
+  `a capacity of ${counted(capacity, "message")} per second`;
 
 /** Names the standing faults of a run, as in `2% message loss`. */
 export const describeStandingFaults = (run: Partial<OptionValues>): string[] =>

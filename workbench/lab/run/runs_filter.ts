@@ -40,13 +40,13 @@ export function filterRuns(
   return runs.filter((run) => {
     if (kind !== "all" && kindOf(run) !== kind) return false;
     if (workload !== "all" && run.workload !== workload) return false;
-    const { id, told = "", seed = "", nemesis = "", program = "" } = run;
+    const { id, told = "", seed = "", conditions = [], program = "" } = run;
     const fields = [
       id,
       run.workload,
       told,
       seed,
-      nemesis,
+      ...conditions,
       program,
       kindOf(run),
     ];

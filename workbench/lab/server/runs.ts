@@ -1,9 +1,9 @@
 /**
- * Lists the runs in a store, newest first, and caches their summaries.
+ * Lists the runs and sweeps in a store, newest first, and caches their summaries.
  *
  * @module
  */
-import { statSync } from "node:fs";
+import { type Dirent, statSync } from "node:fs";
 import { lstat, readdir, readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
@@ -31,10 +31,15 @@ import {
   stableLatencies,
 } from "@glomers/store/maelstrom";
 import { authorOf, dateOf, isInProgress } from "@glomers/store";
+import { readStoredRun } from "@glomers/store/stored-run";
 import {
+  describeCapacity,
   describeStandingFaults,
   fromStoredNames,
+  type RunOptions,
 } from "@glomers/cluster/options";
+import { describeFaultKinds, nameScriptedFaults } from "@glomers/checkers/run";
+import { isSweep, readSweep } from "./sweeps.ts";
 
 /**
  * The time that one call to `list` may spend reading runs, in ms. The remaining
@@ -47,6 +52,12 @@ const BUDGET = 300;
  * file is larger, the results can be viewed only in the run's report.
  */
 const MAX_RESULTS = 50 << 20;
+
+/**
+ * The maximum size of a history and a journal that the list reads for a failure's
+ * cause, in bytes. A larger run is listed with its checker's finding.
+ */
+const MAX_RECORDING = 20 << 20;
 
 interface CacheEntry {
   /**
@@ -74,7 +85,7 @@ export class Runs {
     const runs: ListedRun[] = [];
     let spent = 0;
     for (const id of ids) {
-      const mark = fingerprintOf(`${this.store}/${id}`);
+      const mark = fingerprintOf(this.store, id);
       let run = this.#cached(id, mark);
       if (run === undefined && spent < budget) {
         const begin = performance.now();
@@ -94,19 +105,23 @@ export class Runs {
   async find(id: string): Promise<ListedRun | undefined> {
     const ids = await this.#ids();
     if (!ids.includes(id)) return undefined;
-    const mark = fingerprintOf(`${this.store}/${id}`);
+    const mark = fingerprintOf(this.store, id);
     return this.#cached(id, mark) ?? await this.#read(id, mark);
   }
 
   /**
    * Returns the IDs of the runs, which are the `workload/name` paths of the
-   * folders two levels below the store. Symbolic links are not followed.
+   * folders two levels below the store, and those of the sweeps. Symbolic links are not followed.
    */
   async #ids(): Promise<string[]> {
-    const workloads = await foldersIn(this.store);
-    const ids = await Promise.all(workloads.map(async (workload) => {
-      const names = await foldersIn(`${this.store}/${workload}`);
-      return names.map((name) => `${workload}/${name}`);
+    const workloads = (await entriesIn(this.store))
+      .filter((entry) => entry.isDirectory());
+    const ids = await Promise.all(workloads.map(async ({ name: workload }) => {
+      const entries = await entriesIn(`${this.store}/${workload}`);
+      return entries.flatMap((entry) => {
+        const id = `${workload}/${entry.name}`;
+        return (isSweep(id) ? entry.isFile() : entry.isDirectory()) ? [id] : [];
+      });
     }));
     return ids.flat();
   }
@@ -128,16 +143,13 @@ export class Runs {
 
 /** Orders runs by the date in their folder names, newest first. */
 function byDate(a: string, b: string): number {
-  const [x, y] = [a, b].map((id) => dateOf(basename(id)) ?? "");
+  const [x, y] = [a, b].map((id) => nameOf(id).date ?? "");
   return x === y ? (a < b ? 1 : -1) : x < y ? 1 : -1;
 }
 
-async function foldersIn(path: string): Promise<string[]> {
+async function entriesIn(path: string): Promise<Dirent[]> {
   try {
-    const entries = await readdir(path, { withFileTypes: true });
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) =>
-      name
-    );
+    return await readdir(path, { withFileTypes: true });
   } catch {
     return []; // The folder does not exist or has just been removed.
   }
@@ -148,9 +160,10 @@ async function foldersIn(path: string): Promise<string[]> {
  * modified. The function is synchronous because, with thousands of runs, the
  * overhead of promises would exceed the cost of the system calls.
  */
-function fingerprintOf(folder: string): string {
-  const found = ["results.json", "results.edn", ""].map((name) =>
-    statSync(`${folder}/${name}`, { throwIfNoEntry: false })
+function fingerprintOf(store: string, id: string): string {
+  const results = isSweep(id) ? [] : ["results.json", "results.edn"];
+  const found = [...results.map((name) => `${id}/${name}`), id].map((path) =>
+    statSync(`${store}/${path}`, { throwIfNoEntry: false })
   );
   return found.map((stats) => `${stats?.mtimeMs}/${stats?.size}`).join();
 }
@@ -158,7 +171,7 @@ function fingerprintOf(folder: string): string {
 const nameOf = (id: string) => ({
   id,
   workload: id.split("/")[0],
-  date: dateOf(basename(id)),
+  date: dateOf(basename(id, ".html")),
 });
 
 /** Reads a run's summary. Returns `undefined` if the folder is not a run. */
@@ -168,6 +181,7 @@ async function readRun(
 ): Promise<ListedRun | undefined> {
   const name = nameOf(id);
   try {
+    if (isSweep(id)) return { ...name, ...await readSweep(folder) };
     const author = authorOf(folder);
     if (author === undefined) {
       return name.date === undefined ? undefined : {
@@ -214,7 +228,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
   const quantiles = workload.stableLatencies === undefined
     ? latencies
     : objectOf(workload.stableLatencies);
-  const { nodeIds, nemesis, seed, bin, program = bin } = options;
+  const { nodeIds, seed, bin, program = bin } = options;
 
   return {
     author,
@@ -222,17 +236,46 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
     valid: validity(result.valid),
     workload: text(options.workload),
     nodes: Array.isArray(nodeIds) ? nodeIds.length : undefined,
-    nemesis: Array.isArray(nemesis) ? nemesis.join(", ") : undefined,
-    faults: Array.isArray(nemesis) ? nemesis.map(String) : undefined,
-    mishaps: describeStandingFaults(fromStoredNames(options)),
+    conditions: conditionsOf(fromStoredNames(options)),
     forgiven: excusedLossesIn(workload),
     seed: text(seed),
     msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),
     median: numberOf(quantiles["0.5"]),
     max: numberOf(quantiles["1"]),
-    ...summarize(findingsOf(describedOf(result))),
+    ...summarize(await diagnosedFindings(folder, result)),
     program: typeof program === "string" ? basename(program) : undefined,
   };
+}
+
+/** Names the faults and the capacity of a run. A checked history has neither. */
+function conditionsOf(run: Partial<RunOptions>): string[] {
+  const { nemesis = [], faultScript, capacity } = run;
+  return [
+    ...new Set([
+      ...nemesis.map((name) => describeFaultKinds([name])),
+      ...nameScriptedFaults(faultScript?.steps ?? []),
+    ]),
+    ...describeStandingFaults(run),
+    ...capacity === undefined ? [] : [describeCapacity(capacity)],
+  ];
+}
+
+/**
+ * Returns the findings as the terminal and the report show them. The results have
+ * only those of the checkers, and the causes are in the journal.
+ */
+async function diagnosedFindings(
+  folder: string,
+  result: Readonly<Record<string, unknown>>,
+): Promise<readonly Finding[]> {
+  const findings = findingsOf(describedOf(result));
+  if (findings.length === 0) return findings;
+  const [history, journal] = ["history.jsonl", "journal.jsonl"].map((name) =>
+    statSync(`${folder}/${name}`, { throwIfNoEntry: false })?.size ?? 0
+  );
+  return journal > 0 && history + journal <= MAX_RECORDING
+    ? (await readStoredRun(folder)).findings
+    : findings;
 }
 
 /**

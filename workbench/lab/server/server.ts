@@ -30,6 +30,7 @@ import { languageScript } from "../site/language_script.ts";
 import { projectScript } from "../site/project_script.ts";
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
+import { isSweep } from "./sweeps.ts";
 
 /** A request handler, independent of ports and sockets. */
 export type Handler = (request: Request) => Promise<Response>;
@@ -328,7 +329,8 @@ async function file(
       `${names.join("/")} resolves to a path outside the store.`,
     );
   }
-  if (inside.length === 0) {
+  const isSweepPage = isSweep(names.join("/"));
+  if (inside.length === 0 && !isSweepPage) {
     throw new HttpError(
       404,
       "The path names a folder, but only files are served.",
@@ -348,7 +350,7 @@ async function file(
       ? "application/octet-stream"
       : types[extension] ?? "text/plain; charset=utf-8",
     "Content-Length": `${found.size}`,
-    "Content-Security-Policy": FILE_POLICY,
+    "Content-Security-Policy": isSweepPage ? REPORT_POLICY : FILE_POLICY,
   };
   if (method === "HEAD") return new Response(null, { headers });
   return new Response((await Deno.open(real)).readable, { headers });

@@ -4,7 +4,12 @@
  *
  * @module
  */
-export { conclusionsOf } from "../sweep/conclusions.ts";
+export {
+  conclusionsOf,
+  countFailedRows,
+  describeValidity,
+  titleOf,
+} from "../sweep/conclusions.ts";
 export {
   type Figure,
   FIGURES,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "@glomers/common";
 import { formatValue, MESSAGES } from "./figures.ts";
 import { labelOf, type Sweep, type SweepRow } from "./results.ts";
 import { figuresIn } from "./table.ts";
@@ -17,6 +18,22 @@ export const conclusionsOf = (sweep: Sweep): string[] => [
   ...axesWithoutEffect(sweep),
   ...sweep.limits ? [cheapestRow(sweep), ...changedConditions(sweep)] : [],
 ];
+
+export const titleOf = ({ stage, workload }: Sweep): string =>
+  `Sweep of ${stage ? `stage ${stage}` : workload}`;
+
+/** Counts the rows in which some run was not valid. */
+export const countFailedRows = ({ rows, seeds }: Sweep): number =>
+  rows.filter(({ verdicts }) => verdicts.valid < seeds).length;
+
+/** Returns a sentence that sums up the verdicts. */
+export function describeValidity(sweep: Sweep): string {
+  const failed = countFailedRows(sweep);
+  const rows = counted(sweep.rows.length, "row");
+  return failed === 0
+    ? "Every run was valid."
+    : `Runs were invalid or unknown in ${failed} of ${rows}.`;
+}
 
 function changedConditions({ changedFlags = [] }: Sweep): string[] {
   if (changedFlags.length === 0) return [];

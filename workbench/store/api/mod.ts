@@ -13,6 +13,7 @@ export {
   lockRun,
   REPORT,
   RUN,
+  SWEEPS,
 } from "../run_folder.ts";
 export { latestRun, LINKS } from "../links.ts";
 export { formatMaelstromEnding } from "../results_edn.ts";

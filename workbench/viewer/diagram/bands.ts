@@ -46,17 +46,17 @@ export const rowsOf = (bands: readonly Band[]) =>
 function labelOf(fault: Fault): string {
   const { kind, f, nodes, unheard, label, byHand, why } = fault;
   const names = (side: readonly string[]) => namesOf(side) || "no nodes";
-  const suffix = byHand ? " manually" : "";
+  const suffix = byHand ? " by script" : "";
   switch (kind) {
     case "partition":
-      if (byHand) return `manual partition: ${nodes.join(" – ")}`;
+      if (byHand) return `partition${suffix}: ${nodes.join(" – ")}`;
       return unheard && sidesOf(unheard)?.map(names).join(" | ") || label;
     case "kill":
       return `${why ? "crashed" : `killed${suffix}`}: ${names(nodes)}`;
     case "pause":
       return `paused${suffix}: ${names(nodes)}`;
     case "other":
-      if (byHand) return `manual: ${label}`;
+      if (byHand) return `${label} (scripted)`;
       return `${f === "remove-member" ? "removed from cluster" : f}: ${label}`;
   }
 }

@@ -195,7 +195,7 @@ function FaultText({ run, at }: {
   return (
     <section data-events={`${index} ${endIndex}`}>
       <h2>
-        {why ? "crashed" : byHand ? `${f} (manual)` : f}
+        {why ? "crashed" : byHand ? `${f} (scripted)` : f}
       </h2>
       <dl>
         <dt>{isPoint ? "at" : "from"}</dt>

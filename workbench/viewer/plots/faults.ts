@@ -7,13 +7,13 @@
 import type uPlot from "uplot";
 import { type Fault, type RunDocument } from "@glomers/analysis";
 import { type Colors, faultColors } from "../ui/colors.ts";
-import { faultKinds, type Strip, stripOf } from "./legend.tsx";
+import { stripOf, stripsOf } from "./legend.tsx";
 
 /** The height of each strip, in CSS pixels. */
 const STRIP = 7;
 
 export const stripsHeight = (faults: readonly Fault[]): number =>
-  faultKinds(faults).length * STRIP;
+  stripsOf(faults).length * STRIP;
 
 export function drawFaults(
   plot: uPlot,
@@ -22,12 +22,13 @@ export function drawFaults(
 ): void {
   const { ctx: canvas, bbox } = plot;
   const ratio = devicePixelRatio;
-  const kinds = faultKinds(faults);
+  const strips = stripsOf(faults);
   const stretches = faults.map((fault) => {
     const { start, end = duration } = fault;
     const x = plot.valToPos(start, "x", true);
     return {
-      kind: stripOf(fault),
+      kind: fault.kind,
+      row: strips.length - strips.indexOf(stripOf(fault)),
       colors: faultColors(fault, colors),
       x,
       width: Math.max(ratio, plot.valToPos(end, "x", true) - x),
@@ -47,9 +48,8 @@ export function drawFaults(
   }
   canvas.globalAlpha = 1;
   canvas.lineWidth = ratio;
-  for (const { kind, x, width, colors: [color] } of stretches) {
+  for (const { kind, row, x, width, colors: [color] } of stretches) {
     canvas.fillStyle = canvas.strokeStyle = color;
-    const row = kinds.length - kinds.indexOf(kind);
     const y = bbox.top - row * STRIP * ratio - 2 * ratio;
     strip(canvas, kind, x, y, width, (STRIP - 2) * ratio);
   }
@@ -58,7 +58,7 @@ export function drawFaults(
 
 function strip(
   canvas: CanvasRenderingContext2D,
-  kind: Strip,
+  kind: Fault["kind"],
   x: number,
   y: number,
   width: number,
@@ -81,10 +81,6 @@ function strip(
     }
   } else {
     if (kind === "other") canvas.setLineDash([height / 2, height / 2]);
-    if (kind === "manual") {
-      canvas.lineWidth = height;
-      canvas.setLineDash([height / 2, height / 3]);
-    }
     canvas.moveTo(x, middle);
     canvas.lineTo(x + width, middle);
   }

@@ -49,26 +49,25 @@ export function ShapeSwatch({ kind, outcome }: {
  * it in the plots.
  */
 export function FaultLegend({ run }: { readonly run: RunDocument }) {
-  const kinds = faultKinds(run.faults);
-  return kinds.map((kind) => (
-    <li key={kind}>
-      <FaultSwatch kind={kind} /> {kind === "other" ? "other fault" : kind}
+  return [...Map.groupBy(run.faults, stripOf)].map(([strip, [fault]]) => (
+    <li key={strip}>
+      <FaultSwatch {...fault} /> {strip}
     </li>
   ));
 }
 
-export const faultKinds = (faults: readonly Fault[]): Strip[] => [
+export const stripsOf = (faults: readonly Fault[]): string[] => [
   ...new Set(faults.map(stripOf)),
 ];
 
-/** The strip in which a fault is drawn. All manual faults share one strip. */
-export type Strip = Fault["kind"] | "manual";
+/** Names the strip in which a fault is drawn. */
+export const stripOf = ({ byHand, kind }: Fault): string =>
+  kind === "other"
+    ? `other ${byHand ? "scripted " : ""}fault`
+    : `${byHand ? "scripted " : ""}${kind}`;
 
-export const stripOf = ({ byHand, kind }: Fault): Strip =>
-  byHand ? "manual" : kind;
-
-function FaultSwatch({ kind }: { readonly kind: Strip }) {
-  const color = kind === "manual" ? kind : "random";
+function FaultSwatch({ kind, byHand }: Fault) {
+  const color = byHand ? "manual" : "random";
   return (
     <svg width="28" height="12" aria-hidden="true">
       <rect width="28" height="12" fill={`var(--${color}-wash)`} />
@@ -77,9 +76,6 @@ function FaultSwatch({ kind }: { readonly kind: Strip }) {
         {kind === "kill" && <path d="M1 0V12M27 0V12M0 3H28" />}
         {kind === "pause" && (
           <path d="M-2 6l6-6M4 6l6-6M10 6l6-6M16 6l6-6M22 6l6-6" />
-        )}
-        {kind === "manual" && (
-          <path d="M0 3H28" stroke-width="5" stroke-dasharray="3 2" />
         )}
         {kind === "other" && <path d="M0 3H28" stroke-dasharray="2 3" />}
       </g>

@@ -7,6 +7,7 @@
 import { counted } from "@glomers/common";
 import { list, plain } from "@glomers/checkers/findings";
 import { type Validity } from "@glomers/checkers/history";
+import { nameScriptedFaults } from "@glomers/checkers/run";
 import { duration } from "../ui/scale.ts";
 import {
   type Fault,
@@ -244,6 +245,7 @@ export function describeConditions(
   const isConstant = (setting.get("latency-dist") ?? "constant") === "constant";
   // A node that exited by itself is not an injected fault.
   const injected = faults.filter(({ why }) => why === undefined);
+  const others = injected.filter(({ kind }) => kind === "other");
   return [
     ...nodes.length > 0 ? [counted(nodes.length, "node")] : [],
     ...rate === undefined
@@ -255,9 +257,9 @@ export function describeConditions(
     ...FAULT_NAMES.entries()
       .filter(([kind]) => injected.some((fault) => fault.kind === kind))
       .map(([, name]) => name),
-    ...new Set(
-      injected.filter(({ kind, byHand }) => kind === "other" && !byHand)
-        .map(({ f }) => f),
+    ...new Set(others.filter(({ byHand }) => !byHand).map(({ f }) => f)),
+    ...nameScriptedFaults(
+      others.filter(({ byHand }) => byHand).map(({ f }) => ({ do: f })),
     ),
     ...settings.flatMap(({ fault }) => fault ?? []),
   ].join(", ");

@@ -5,13 +5,15 @@
  */
 import "@glomers/bundles/older-engines";
 import { type JSX, render } from "preact";
-import { counted } from "@glomers/common";
 import {
   conclusionsOf,
+  countFailedRows,
+  describeValidity,
   labelOf,
   legendOf,
   type Sweep,
   tableOf,
+  titleOf,
 } from "@glomers/search/sweep";
 import { Charts } from "./charts.tsx";
 
@@ -53,8 +55,8 @@ function Table({ sweep }: Props): JSX.Element {
 }
 
 function Page({ sweep }: Props): JSX.Element {
-  const { stage, workload, command, rows, seeds, interrupted } = sweep;
-  const failed = rows.filter(({ verdicts }) => verdicts.valid < seeds).length;
+  const { command, rows, interrupted } = sweep;
+  const validity = describeValidity(sweep);
   const problems = rows.flatMap((row) =>
     row.problems.map(({ text, replay }) => (
       <div key={replay}>
@@ -68,15 +70,14 @@ function Page({ sweep }: Props): JSX.Element {
   return (
     <main class="sweep">
       <section>
-        <h1>Sweep of {stage ? `stage ${stage}` : workload}</h1>
+        <h1>{titleOf(sweep)}</h1>
         <pre class="grey">{command}</pre>
         <p>
-          {failed === 0
-            ? "Every run was valid."
+          {countFailedRows(sweep) === 0
+            ? validity
             : (
               <a class="wrong" href="#problems">
-                Runs were invalid or unknown in {failed} of{" "}
-                {counted(rows.length, "row")}.
+                {validity}
               </a>
             )}
           {interrupted && " The sweep was interrupted, so rows are missing."}

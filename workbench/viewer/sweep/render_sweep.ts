@@ -22,3 +22,10 @@ export function renderSweep(sweep: Sweep): string {
     remedy: "Run the sweep again.",
   });
 }
+
+/** Returns the results in a sweep's page. @throws {SyntaxError} if it is damaged */
+export function sweepIn(html: string): Sweep {
+  const data = / id="sweep">([^<]*)<\/script>\s*<\/body>/.exec(html)?.[1];
+  if (data !== undefined) return JSON.parse(data);
+  throw new SyntaxError("The sweep's page is incomplete. Run the sweep again.");
+}

@@ -16,7 +16,7 @@ import { UsageError } from "@glomers/flags";
 import { type CommandModule } from "@glomers/flags/command";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Sweep } from "@glomers/search/sweep";
-import { makeStoreFolder, newEntryName } from "@glomers/store";
+import { makeStoreFolder, newEntryName, SWEEPS } from "@glomers/store";
 import { inform, print, warn } from "@glomers/terminal";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { allWorkloadFlags, workloadHelp } from "../../run_command_flags.ts";
@@ -97,7 +97,7 @@ async function writePage(sweep: Sweep): Promise<string | undefined> {
     const { renderSweep } = await import("@glomers/viewer/sweep-html");
     const path = relative(
       "",
-      `${makeStoreFolder()}/sweeps/${newEntryName()}.html`,
+      `${makeStoreFolder()}/${SWEEPS}/${newEntryName()}.html`,
     );
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, renderSweep(sweep));

@@ -12,7 +12,6 @@ import { headlineWithoutFindings } from "@glomers/viewer/text";
 import { filterRuns, kindOf, type RunFilter } from "../../run/runs_filter.ts";
 import { Frame } from "../frame.tsx";
 import { Shape } from "./run_shape.tsx";
-import { describeFaultKinds } from "@glomers/checkers/run";
 
 /** How often to poll the server for new runs, in ms. */
 const INTERVAL = 2000;
@@ -198,16 +197,15 @@ function Row({ run, isDoomed, doom, remove }: {
   readonly doom: (id: string | undefined) => void;
   readonly remove: (id: string) => void;
 }) {
-  const { id, workload, nodes, date, program, faults = [], seed, state } = run;
+  const { id, workload, nodes, date, program, seed, state } = run;
   const address = id.split("/").map(encodeURIComponent).join("/");
   const outcome = <RunStatus run={run} />;
-  const faultSummary = describeFaultKinds(faults);
+  const page = run.author === "sweep" ? address : `${address}/report.html`;
   const details = [
     program ?? workload,
     // The node count is unknown if only the run's history was stored.
     ...nodes ? [counted(nodes, "node")] : [],
-    ...faultSummary === "" ? [] : [faultSummary],
-    ...run.mishaps ?? [],
+    ...run.conditions ?? [],
     ...run.author === "jepsen" ? ["by Jepsen"] : [],
     ...seed === undefined ? [] : [`seed ${seed}`],
   ];
@@ -215,9 +213,7 @@ function Row({ run, isDoomed, doom, remove }: {
     <li class={kindOf(run)} data-verdict={kindOf(run)}>
       <Shape run={run} />
       <p>
-        {state === "judged"
-          ? <a href={`/runs/${address}/report.html`}>{outcome}</a>
-          : outcome}
+        {state === "judged" ? <a href={`/runs/${page}`}>{outcome}</a> : outcome}
         <small>{details.join(", ")}</small>
       </p>
       <small class="cost">
@@ -267,7 +263,9 @@ function Row({ run, isDoomed, doom, remove }: {
 function RunStatus({ run }: { readonly run: ListedRun }) {
   const { state, valid, headline, told } = run;
   if (state === "unread") return "…";
-  if (valid === true) return headlineWithoutFindings(run);
+  if (valid === true && run.author !== "sweep") {
+    return headlineWithoutFindings(run);
+  }
   return headline
     ? <SentenceText text={headline} />
     : told ?? "The verdict is unknown";

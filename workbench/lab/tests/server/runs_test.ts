@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import { Runs } from "../../server/runs.ts";
 import { lockRun } from "@glomers/store";
 import { type ListedRun } from "@glomers/analysis";
@@ -47,8 +48,6 @@ Deno.test("runs: lists workbench and Maelstrom runs, newest first", async (t) =>
     state: "judged",
     valid: true,
     nodes: 1,
-    nemesis: "",
-    faults: [],
     seed: "abc",
     msgsPerOp: 0.5,
     median: 1.25,
@@ -57,7 +56,7 @@ Deno.test("runs: lists workbench and Maelstrom runs, newest first", async (t) =>
     headline: undefined,
     told: undefined,
     forgiven: undefined,
-    mishaps: [],
+    conditions: [],
   });
   assert.equal(maelstromRun.author, "jepsen");
   assert.equal(maelstromRun.valid, false);
@@ -89,6 +88,28 @@ Deno.test("runs: a run shows the headline of its first finding", async () => {
     }),
   );
   assert.deepEqual(run.headline, findings[0].headline);
+});
+
+Deno.test("runs: the stored runs of every release are listed with a verdict", async () => {
+  const store = new URL("../../../../tests/released", import.meta.url);
+  const runs = await new Runs(fileURLToPath(store)).list(Infinity);
+  assert.ok(runs.length > 20);
+  // This folder has no results.
+  assert.deepEqual(
+    runs.filter(({ valid }) => valid !== true).map(({ id }) => id),
+    ["f77e98e1/faults"],
+  );
+});
+
+Deno.test("runs: a truncated sweep is listed as damaged, and other files are ignored", async () => {
+  const runs = await listed({
+    "sweeps/cut.html": '<script type="text/plain" id="sweep">{"rows":',
+    "sweeps/notes.txt": "",
+  });
+  assert.deepEqual(runs.map(({ id, state }) => [id, state]), [[
+    "sweeps/cut.html",
+    "damaged",
+  ]]);
 });
 
 Deno.test("runs: a damaged run is listed with the reason", async (t) => {
@@ -184,6 +205,6 @@ Deno.test("runs: allowed losses and the message loss rate are listed", async (t)
     [`${WORKBENCH_RUN}/test.json`]: '{"pLoss":0.05}',
   });
   assert.deepEqual(run.forgiven, { count: 68, of: 77 });
-  assert.equal(run.mishaps?.length, 1);
-  await wording.assert(t, run.mishaps[0]);
+  assert.equal(run.conditions?.length, 1);
+  await wording.assert(t, run.conditions[0]);
 });

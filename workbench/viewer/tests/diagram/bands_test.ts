@@ -79,7 +79,7 @@ Deno.test("bands: an incarnation lasts from a start to the next kill", () => {
   ]);
 });
 
-Deno.test("bands: manual faults are labeled as manual", async (t) => {
+Deno.test("bands: the faults of a script are labeled as scripted", async (t) => {
   const byHand = { byHand: true, end: 20 } as const;
   const bands = bandsOf(runOf({
     faults: [
