@@ -54,13 +54,11 @@ export function LogPicture({ run, player, source, ring }: LogPictureProps) {
   const hasRing = width >= MIN_WIDTH_WITH_RING;
   const capacity = capacityOf(width, hasRing);
   const frame = frameOf(now, ClusterStates.of(run).at(time), capacity);
-  // The ring is redrawn for every frame. It reuses the logs of the last render,
-  // because comparing the logs that often would slow down playback.
-  const latest = useRef(now);
-  latest.current = now;
+  // The ring is redrawn for every frame. It reuses these logs until a role
+  // changes, because comparing the logs that often would slow down playback.
   const leaders = now.logs.map(ringTitleOf).join();
   const moment = useCallback(
-    () => withLeaders(ring.now(), latest.current),
+    () => withLeaders(ring.now(), now),
     [ring.now, leaders],
   );
   // Without the ring, the rows' headings are the only way to act on a node.
