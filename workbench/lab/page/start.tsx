@@ -24,7 +24,7 @@ import { liveCaption, withoutLoneWords } from "../run/live_caption.ts";
 const SPEED = 0.5;
 /** How long the cluster runs before it is first shown, in virtual ms. */
 const WARM_UP = 12_000;
-/** How far the cluster advances when the user steps forward, in virtual ms. */
+/** How far one step moves the playhead, in virtual ms. */
 const STEP = 300;
 /** How often the caption is updated, in ms. */
 const CAPTION_INTERVAL = 150;
@@ -48,16 +48,24 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
   const player = useMemo(() => {
     const player = new Player();
     let isBusy = false;
+    /** The latest time that playback has shown. Earlier times are replayed. */
+    let reached = live.now;
     player.load({
       duration: Infinity,
-      after(_, passed) {
+      after(time, passed) {
+        if (time < reached) return Math.min(reached, time + passed * SPEED);
         if (!isBusy) {
           isBusy = true;
           live.pass(passed * SPEED).then(() => isBusy = false);
         }
-        return live.now;
+        return reached = live.now;
       },
     }, live.now);
+    // Keep the playhead on the part of the timeline that has happened.
+    player.watch(() => {
+      if (player.time > live.now) player.seek(live.now);
+      else if (player.time < live.earliest) player.seek(live.earliest);
+    });
     return player;
   }, [live]);
   useEffect(() => {
@@ -68,6 +76,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
       player.pause();
     };
   }, [player]);
+  // An action changes the present, so the playhead returns there.
   const act = useMemo(() => (target: RingTarget) => {
     touch(true);
     if (target.kind === "node") live.toggleNode(target.node);
@@ -81,15 +90,17 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
       live,
     ],
   );
-  const now = useMemo(() => () => live.moment(), [live]);
+  const now = useMemo(() => () => live.at(player.time).ring, [live, player]);
   const step = useMemo(() => (time: number, direction: -1 | 1) => {
-    if (direction < 0) return time;
-    live.pass(STEP).then(() => player.seek(live.now));
+    const target = time + direction * STEP;
+    if (target <= live.now) return target;
+    live.pass(target - live.now).then(() => player.seek(live.now));
     return time;
   }, [live, player]);
   const click = hasMouse() ? "Click" : "Tap";
-  const { state, title, next, button, mood } = liveCaption(live, click);
-  const { latest } = live;
+  const shown = live.at(player.time);
+  const { state, title, next, button, mood } = liveCaption(shown, click);
+  const { latest } = shown;
   // The link to the lesson appears when values go missing. Keep showing it
   // after the cluster recovers.
   const wasBad = useRef(false);
@@ -105,7 +116,10 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
               <button
                 type="button"
                 class="do"
-                onClick={() => live.isGossipOn = true}
+                onClick={() => {
+                  live.isGossipOn = true;
+                  player.seek(live.now);
+                }}
               >
                 Turn on gossip
               </button>
@@ -179,9 +193,17 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
   );
 }
 
-/** Returns a label for the effect of clicking a target. */
-function describeAction(live: LiveCluster, target: RingTarget): string {
-  if (target.kind === "message") return "drop it";
+/** Returns a label for the effect of clicking a target, if it has any. */
+function describeAction(
+  live: LiveCluster,
+  target: RingTarget,
+): string | undefined {
+  if (target.kind === "message") {
+    const { messages } = live.moment();
+    return messages.some(({ id }) => id === target.message)
+      ? "drop it"
+      : undefined;
+  }
   if (target.kind === "node") {
     const isDown = live.down.includes(target.node);
     return `${isDown ? "restart" : "kill"} ${target.node}`;

@@ -1,12 +1,12 @@
 /**
- * Chooses the caption that describes the current state of the demo cluster on
+ * Chooses the caption that describes the state of the demo cluster on
  * the start screen.
  *
  * @module
  */
 import { counted } from "@glomers/common";
 import { list, plain, type Sentence } from "@glomers/checkers/findings";
-import { type LiveCluster } from "./live_cluster.ts";
+import { type LiveMoment } from "./live_cluster.ts";
 
 export interface LiveCaption {
   /** The condition of the cluster that the caption describes. */
@@ -32,13 +32,16 @@ export interface LiveCaption {
 const toText = (sentence: Sentence): string => plain(sentence);
 
 /**
- * Returns the caption for the cluster's current state.
+ * Returns the caption for a state of the cluster.
  *
  * @param click the verb to use in hints: `Click`, or `Tap` on a device without
  * a mouse
  */
-export function liveCaption(live: LiveCluster, click: string): LiveCaption {
-  const { down, cuts, lacking, isGossipOn } = live;
+export function liveCaption(
+  live: Omit<LiveMoment, "ring">,
+  click: string,
+): LiveCaption {
+  const { down, cuts, lacking, restarted, isGossipOn } = live;
   const [[node, count] = ["", 0]] = lacking;
   const sum = lacking.reduce((sum, [, count]) => sum + count, 0);
   const mood = sum > 0 ? "bad" : undefined;
@@ -73,8 +76,8 @@ export function liveCaption(live: LiveCluster, click: string): LiveCaption {
   }
   if (sum > 0) {
     return {
-      state: live.hasForgotten(node) ? "forgotten" : "missing",
-      title: live.hasForgotten(node)
+      state: restarted.includes(node) ? "forgotten" : "missing",
+      title: restarted.includes(node)
         ? `${node} has restarted, but it lost all its values`
         : count === 1
         ? `${node} missed a value, and no node will resend it`

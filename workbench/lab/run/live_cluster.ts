@@ -24,7 +24,10 @@ const LATENCY = 600;
 const [SOONEST, LATEST] = [550, 850];
 /** How long a client's request is drawn in flight before it reaches a node. */
 const REQUEST_TRAVEL = 220;
-/** The time between checks for messages that a cut link should drop. */
+/**
+ * The longest time between two moments of the timeline, and between checks for
+ * messages that a cut link should drop.
+ */
 const STEP = 20;
 /** How long a lost message remains visible. */
 const FADE_DURATION = 600;
@@ -48,6 +51,15 @@ export interface LiveValue {
   /** The node that receives the value from the client. */
   readonly node: string;
   readonly at: number;
+}
+
+/** The state that the start screen shows for one time. */
+export interface LiveMoment extends
+  Pick<
+    LiveCluster,
+    "now" | "latest" | "down" | "cuts" | "lacking" | "restarted" | "isGossipOn"
+  > {
+  readonly ring: RingSnapshot;
 }
 
 interface Value extends LiveValue {
@@ -89,6 +101,8 @@ export class LiveCluster {
   #steps: (readonly [at: number, count: number])[] = [[0, 0]];
   /** The periods during which a fault that the user injected was active. */
   #faultPeriods: Period[] = [];
+  /** The moments that the timeline covers, in chronological order. */
+  readonly #past: LiveMoment[] = [];
   #next: LiveValue = { value: 1, node: "n2", at: REQUEST_TRAVEL };
   /**
    * The slot for the next value. It is drawn empty, so that the gap in the ring
@@ -155,9 +169,26 @@ export class LiveCluster {
       .toSorted(([, a], [, b]) => b - a);
   }
 
-  /** Returns whether a node has restarted and not yet recovered its values. */
-  hasForgotten(node: string): boolean {
-    return this.#restarted.has(node);
+  /** The nodes that have restarted and not yet recovered their values. */
+  get restarted(): readonly string[] {
+    return [...this.#restarted];
+  }
+
+  /** The time at which the timeline begins. */
+  get earliest(): number {
+    return Math.max(0, this.now - TIMELINE_SPAN);
+  }
+
+  /** Returns the state at a time on the timeline. */
+  at(time: number): LiveMoment {
+    if (time >= this.now) return this.#present();
+    return this.#past.findLast(({ now }) => now <= time) ?? this.#past[0];
+  }
+
+  #present(): LiveMoment {
+    const { now, latest, down, cuts, lacking, restarted, isGossipOn } = this;
+    const ring = this.moment();
+    return { now, latest, down, cuts, lacking, restarted, isGossipOn, ring };
   }
 
   /** Advances virtual time by `ms`. */
@@ -165,10 +196,8 @@ export class LiveCluster {
     const end = this.now + ms;
     while (this.now < end) {
       const next = Math.max(this.now, this.#next.at);
-      // While a link is cut, advance in small steps so that messages can be
-      // dropped when they reach the middle of the link.
-      const soon = this.#cuts.size > 0 ? this.now + STEP : end;
-      await this.#cluster.pass(Math.min(end, next, soon) - this.now);
+      this.#past.push(this.#present());
+      await this.#cluster.pass(Math.min(end, next, this.now + STEP) - this.now);
       if (this.now >= this.#next.at) this.#broadcastNext();
       this.#loseAtCuts();
       this.#updateTimeline();
@@ -225,7 +254,7 @@ export class LiveCluster {
    * time.
    */
   shape(): ScrubberShape {
-    const start = Math.max(0, this.now - TIMELINE_SPAN);
+    const start = this.earliest;
     const [, last] = this.#steps.at(-1) ?? [0, 0];
     return {
       caption: "Values missing from running nodes",
@@ -349,6 +378,7 @@ export class LiveCluster {
     // determines the count at the left edge.
     const first = this.#steps.findLastIndex(([at]) => at <= start);
     if (first > 0) this.#steps = this.#steps.slice(first);
+    while (this.#past[0].now < start - STEP) this.#past.shift();
     this.#faultPeriods = this.#faultPeriods.filter(({ end = now }) =>
       end >= start
     );

@@ -3,9 +3,12 @@ import assert from "node:assert/strict";
 import {
   findLowContrastText,
   seeFinding,
+  seek,
   show,
   Site,
   testPage,
+  timeNow,
+  until,
 } from "@glomers/test-support/browser";
 import { type LiveCaption } from "../../run/live_caption.ts";
 import { lessons } from "@glomers/lessons";
@@ -73,6 +76,29 @@ testPage(
           .waitFor();
       },
     );
+
+    await t.step("the picture follows the timeline and the steps", async () => {
+      const picture = () =>
+        page.evaluate<string>(
+          'document.querySelector(".round canvas").toDataURL()',
+        );
+      await seek(page, 0.05);
+      await seeState("healthy");
+      const [time, earlier] = [await timeNow(page), await picture()];
+      await page.keyboard.press(".");
+      await until(
+        async () => await picture() !== earlier,
+        "the picture advances",
+      );
+      assert.ok(await timeNow(page) > time);
+      await node("Previous event").click();
+      await until(
+        async () => await picture() === earlier,
+        "the picture returns",
+      );
+      await page.keyboard.press("End");
+      await seeState("converged");
+    });
 
     await t.step("the cluster is above the fold, even on a phone", async () => {
       for (const [width, height] of [[1280, 720], [390, 844]]) {

@@ -17,6 +17,20 @@ Deno.test("live cluster: every value reaches every node", async () => {
   for (const rim of rims(live)) assert.equal(rim[1], "all");
 });
 
+Deno.test("live cluster: every time on the timeline shows the state that the cluster had then", async () => {
+  const live = new LiveCluster();
+  await live.pass(2000);
+  const healthy = live.moment();
+  await live.pass(100);
+  live.toggleNode("n1");
+  assert.deepEqual(live.at(live.now).down, ["n1"]);
+  await live.pass(14_000);
+  assert.deepEqual(live.at(2000).ring, healthy);
+  assert.deepEqual(live.at(2100).down, ["n1"]);
+  await live.pass(2000);
+  assert.ok(live.at(0).now > 3000, "older moments are discarded");
+});
+
 Deno.test("live cluster: a restarted node is missing its values until gossip is turned on", async (t) => {
   const live = new LiveCluster();
   await live.pass(5000);
