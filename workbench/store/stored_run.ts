@@ -276,20 +276,19 @@ function opIn(line: string): Op | undefined {
  * most of the line, is captured as text and not parsed.
  */
 const LINE =
-  /^\{"time":(\d+),"type":"(send|recv|drop)"(?:,"why":"([^"]*)")?,"message":\{"id":(\d+),"src":("(?:[^"\\]|\\.)*"),"dest":("(?:[^"\\]|\\.)*")(?:,"body":(.*))?\}\}$/s;
+  /^\{"time":(\d+),"type":"(send|queue|recv|drop)"(?:,"why":"([^"]*)")?,"message":\{"id":(\d+),"src":("(?:[^"\\]|\\.)*"),"dest":("(?:[^"\\]|\\.)*")(?:,"body":(.*))?\}\}$/s;
 
 /** Parses a line of a journal, or returns undefined if it is invalid. */
 function parseJournalLine(line: string): NetworkEvent | undefined {
   const match = LINE.exec(line);
   if (match === null) return undefined;
   const [, time, type, why, id, src, dest, text = ""] = match;
-  if (type !== "send" && type !== "recv" && type !== "drop") return undefined;
   const from = nameOf(src);
   const to = nameOf(dest);
   if (from === undefined || to === undefined) return undefined;
   return {
     time: Number(time) / 1e6,
-    type,
+    type: type as NetworkEvent["type"],
     fate: why as Fate | undefined,
     id: Number(id),
     src: from,

@@ -303,10 +303,24 @@ export interface Messages {
     readonly at: number;
   }[];
   /**
+   * The stays in the receivers' queues, in the order in which they began.
+   * Absent if the journal has none, as in a run without `--capacity`.
+   */
+  readonly stays?: readonly Stay[];
+  /**
    * The sampling interval. A value of n means that one in n messages between
    * servers was kept.
    */
   readonly sampling: number;
+}
+
+/** The period in which a message, or a duplicate of it, was in a queue. */
+export interface Stay {
+  /** The position in {@linkcode Messages}. */
+  readonly message: number;
+  readonly start: number;
+  /** The time of its delivery or loss. Absent if the run ended first. */
+  readonly end?: number;
 }
 
 /** The lost values that `--allow-loss-on-kill` excuses. */

@@ -25,6 +25,11 @@ interface PackedMessages {
    * sending to that delivery in whole microseconds.
    */
   readonly duplicates: readonly (readonly [number, number])[];
+  /**
+   * For each stay in a queue: the message's position, and the times from
+   * sending to the stay's start and end in whole microseconds.
+   */
+  readonly stays?: readonly (readonly [number, number, number?])[];
   readonly sampling: number;
   /**
    * The differences between consecutive message IDs. Absent if every message's
@@ -201,7 +206,7 @@ const kindOfMessage =
 export const micros = (ms: number): number => Math.round(ms * 1000);
 
 const headOf = (
-  { count, names, types, ids, sent, duplicates, sampling }: Messages,
+  { count, names, types, ids, sent, duplicates, stays, sampling }: Messages,
 ): PackedMessages => ({
   count,
   names,
@@ -213,6 +218,12 @@ const headOf = (
   duplicates: duplicates.map(({ message, at }) =>
     [message, micros(at) - micros(sent[message])] as const
   ),
+  stays: stays?.map(({ message, start, end }) => {
+    const since = (time: number) => micros(time) - micros(sent[message]);
+    return end === undefined
+      ? [message, since(start)]
+      : [message, since(start), since(end)];
+  }),
 });
 
 /**
@@ -241,7 +252,7 @@ function writeMessages(columns: ColumnWriter, messages: Messages): string {
 }
 
 function readMessages(
-  { count, names, types, duplicates, sampling, idGaps }: PackedMessages,
+  { count, names, types, duplicates, stays, sampling, idGaps }: PackedMessages,
   columns: ColumnReader,
   text: Uint8Array,
 ): Messages {
@@ -261,6 +272,8 @@ function readMessages(
   const [same, lengths] = [large(), large()];
   let bodies: readonly string[] | undefined;
   let id = 0;
+  const after = (message: number, took: number): number =>
+    (Math.round(sent[message] * 1000) + took) / 1000;
   return {
     ...idGaps && { ids: Uint32Array.from(idGaps, (gap) => id += gap) },
     count,
@@ -275,8 +288,15 @@ function readMessages(
     sampling,
     duplicates: duplicates.map(([message, took]) => ({
       message,
-      at: sent[message] + took / 1000,
+      at: after(message, took),
     })),
+    ...stays && {
+      stays: stays.map(([message, start, end]) => ({
+        message,
+        start: after(message, start),
+        ...end !== undefined && { end: after(message, end) },
+      })),
+    },
     // Decode the bodies lazily, because they are large and the first paint does
     // not need them.
     get bodies() {

@@ -10,6 +10,7 @@ import {
   type Fate,
   fates,
   type Messages,
+  type Stay,
   UNDER_WAY,
 } from "./document.ts";
 
@@ -37,7 +38,7 @@ const MAX_TEXT = 10_000;
  */
 const [MAX_BODIES, MAX_LATE_BODY] = [100_000_000, 200];
 
-/** A network event: a message was sent, received or dropped. */
+/** A network event: a message was sent, queued, received or dropped. */
 export interface NetworkEvent {
   /** The time since the start of the run, in ms. */
   readonly time: number;
@@ -45,7 +46,7 @@ export interface NetworkEvent {
    * The kind of event. `drop` means that the message, or a duplicate of it,
    * will not arrive.
    */
-  readonly type: "send" | "recv" | "drop";
+  readonly type: "send" | "queue" | "recv" | "drop";
   /** The reason for a drop. */
   readonly fate?: Fate;
   readonly id: number;
@@ -64,6 +65,8 @@ interface Row {
   fate: number;
   readonly body: string;
   readonly isInner: boolean;
+  /** The stays of the message and its duplicates in the receiver's queue. */
+  stays?: { readonly start: number; end?: number }[];
 }
 
 export class Recording {
@@ -125,6 +128,14 @@ export class Recording {
     }
     const row = this.#rows.get(id);
     if (row === undefined) return;
+    if (type === "queue") {
+      (row.stays ??= []).push({ start: time });
+      return;
+    }
+    if (type === "recv" || event.fate === "undelivered") {
+      const stay = row.stays?.find(({ end }) => end === undefined);
+      if (stay !== undefined) stay.end = time;
+    }
     if (type === "recv") {
       if (row.fate === ARRIVED) this.#duplicates.push({ id, at: time });
       else [row.ended, row.fate] = [time, ARRIVED];
@@ -163,6 +174,9 @@ export class Recording {
   messages(): Messages {
     const rows = [...this.#rows.values()];
     const positions = new Map([...this.#rows.keys()].map((id, i) => [id, i]));
+    const stays = rows.flatMap(({ stays = [] }, message) =>
+      stays.map((stay): Stay => ({ message, ...stay }))
+    ).sort((a, b) => a.start - b.start);
     return {
       count: rows.length,
       names: this.#names.all,
@@ -179,6 +193,7 @@ export class Recording {
         const message = positions.get(id);
         return message === undefined ? [] : [{ message, at }];
       }),
+      ...stays.length > 0 && { stays },
       sampling: this.#sampling,
     };
   }

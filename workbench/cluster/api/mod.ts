@@ -6,6 +6,7 @@
  */
 export { Random } from "@glomers/common/random";
 export {
+  hashedLine,
   involvesClient,
   Journal,
   type JournalEvent,

@@ -51,6 +51,7 @@ export type {
   Loss,
   NetStats,
   Packet,
+  Queued,
   Transfer,
 } from "../network/journal.ts";
 

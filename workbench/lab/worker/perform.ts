@@ -7,7 +7,7 @@
 import { plain, reported } from "@glomers/checkers/findings";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
-import { basicFigures, journalLine, type JournalSink } from "@glomers/cluster";
+import { basicFigures, hashedLine, type JournalSink } from "@glomers/cluster";
 import { LoopFinder } from "@glomers/cluster/loader";
 import { RunError } from "@glomers/common";
 import { LiveDocument, recordVariables } from "@glomers/store/document";
@@ -106,7 +106,7 @@ async function performOnce(
   };
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
-    sha?.update(encoder.encode(journalLine(event)));
+    sha?.update(encoder.encode(hashedLine(event)));
     sendLines?.onMessage(event);
     time = event.time;
     log.advance(time);

@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { type JournalEvent, journalLine } from "@glomers/cluster";
+import { hashedLine, type JournalEvent } from "@glomers/cluster";
 
 /** The number of characters that are hashed at once, for speed. */
 const CHUNK = 1 << 16;
@@ -14,7 +14,7 @@ export class JournalHash {
   #pending = "";
 
   add(event: JournalEvent): void {
-    this.#pending += journalLine(event);
+    this.#pending += hashedLine(event);
     if (this.#pending.length <= CHUNK) return;
     this.#hash.update(this.#pending);
     this.#pending = "";

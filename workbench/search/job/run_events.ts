@@ -77,7 +77,7 @@ export class EventRecorder {
     onMessage: (event) => {
       const { time, packet } = event;
       const { id, src, dest } = packet;
-      if (this.#isFull) return;
+      if (this.#isFull || event.type === "queue") return;
       if (event.type === "send") {
         const text = packet.text.slice(0, MAX_TEXT);
         this.#messages.push({

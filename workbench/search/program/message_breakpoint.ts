@@ -114,6 +114,8 @@ function explainUnhandled(
     ? `it never arrived (${event.why})`
     : event.type === "send"
     ? "it was still in flight when the run ended"
+    : event.type === "queue"
+    ? `it was still in the queue of ${dest} when the run ended`
     : `${dest} was not running when it arrived`;
   return `${message} was never handled, because ${fate}. To see it being ` +
     `sent, choose an earlier message to ${src}.`;

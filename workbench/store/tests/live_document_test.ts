@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import { kafka, txn } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { DROPPED_BY_HAND } from "@glomers/analysis";
+import { DROPPED_BY_HAND, pack, unpack } from "@glomers/analysis";
+import { hashedLine } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { LiveDocument } from "../live_document.ts";
 import { REVEALED_LOGS } from "../stored_formats.ts";
@@ -40,6 +41,36 @@ Deno.test("stored run: the revealed logs end at a damaged line", async () => {
     Deno.writeTextFileSync(path, lines.with(1, '{"time":').join("\n"));
     const { logs } = await readStoredRun(folder);
     assert.deepEqual(logs?.map((record) => "stopped" in record), [false, true]);
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+});
+
+Deno.test("stored run: the stays in queues reach the report, but not the journal's hash", async () => {
+  const folder = Deno.makeTempDirSync();
+  try {
+    const flags = "--bin - -w broadcast --node-count 2 --time-limit 1 " +
+      "--latency 20 --seed same";
+    const hashed = new Set<string>();
+    await replay(
+      { ...parseTestOptions(flags.split(" ")), capacity: 100 },
+      forgetful,
+      folder,
+      () => {},
+      (event) => {
+        if (hashedLine(event) !== "") hashed.add(event.type);
+      },
+    );
+    assert.deepEqual([...hashed], ["send", "recv"]);
+    const { messages } = await unpack(await pack(await readStoredRun(folder)));
+    assert.ok(messages?.stays !== undefined);
+    const { stays, names, from, sent, ended } = messages;
+    assert.ok(stays.some(({ message }) => names[from[message]] === "n0"));
+    for (const { message, start, end = NaN } of stays) {
+      const latency = names[from[message]].startsWith("c") ? 0 : 20;
+      assert.equal(Math.round(start - sent[message]), latency);
+      assert.equal(end, ended[message]);
+    }
   } finally {
     Deno.removeSync(folder, { recursive: true });
   }

@@ -21,6 +21,7 @@ import {
   type RingSnapshot,
   type RingTarget,
 } from "./ring_snapshot.ts";
+import { drawQueue } from "./draw_queue.ts";
 import { drawRole } from "./draw_role.ts";
 import { drawMessageLabels } from "./draw_message_labels.ts";
 import { drawMessageMarks } from "./draw_message_marks.ts";
@@ -62,6 +63,9 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
       drawMessageMarks(pen, layout, picture.colors, message, at);
       drawMessage(pen, picture, message, at);
     }
+  }
+  for (const [receiver, length] of moment.queues ?? []) {
+    drawQueue(pen, layout, picture.colors, receiver, length);
   }
   drawInvitation(pen, picture);
   drawHint(pen, picture);

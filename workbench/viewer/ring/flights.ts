@@ -14,6 +14,7 @@ import {
   UNDER_WAY,
 } from "@glomers/analysis";
 import { Spans } from "../diagram/operations/spans.ts";
+import { Queues } from "./queues.ts";
 
 /**
  * A message in flight, as displayed in the ring (the circular view of the
@@ -46,16 +47,20 @@ const WAIT_FACTOR = 8;
 /** The maximum number of messages sampled to estimate the latency. */
 const SAMPLE = 5000;
 
-/** Returns the median latency of messages between servers, in ms. */
+/**
+ * Returns the median time that messages between servers spend on their links,
+ * in ms.
+ */
 export function medianLatency(messages: Messages | undefined): number {
   if (messages === undefined) return 0;
-  const { count, names, from, to, sent, ended, fate } = messages;
+  const { count, names, from, to, sent, fate } = messages;
+  const queues = Queues.of(messages);
   const server = names.map((name) => !isClient(name));
   const flights: number[] = [];
   const every = Math.ceil(count / SAMPLE);
   for (let i = 0; i < count; i += every) {
     if (fate[i] === ARRIVED && server[from[i]] && server[to[i]]) {
-      flights.push(ended[i] - sent[i]);
+      flights.push(queues.leftLinkAt(i) - sent[i]);
     }
   }
   return flights.length === 0 ? 0 : median(flights);
@@ -74,8 +79,8 @@ export class Flights {
 
   readonly #messages: Messages;
   /**
-   * The time at which each message arrived or was lost, or Infinity if the run
-   * ended first.
+   * The time at which each message left its link, or Infinity if the run ended
+   * first.
    */
   readonly #ends: Float64Array;
   readonly #spans: Spans;
@@ -88,11 +93,16 @@ export class Flights {
   readonly #usual: number;
 
   private constructor(messages: Messages) {
-    const { sent, ended, duplicates } = messages;
+    const { sent, duplicates } = messages;
     this.#messages = messages;
-    this.#ends = ended.map((at) => Number.isNaN(at) ? Infinity : at);
+    const queues = Queues.of(messages);
+    this.#ends = sent.map((_, i) => queues.leftLinkAt(i))
+      .map((at) => Number.isNaN(at) ? Infinity : at);
     this.#spans = new Spans(sent, this.#ends);
-    this.#copies = duplicates.toSorted((a, b) => a.message - b.message);
+    this.#copies = duplicates.map(({ message, at }) => ({
+      message,
+      at: queues.joinedAt(message, at) ?? at,
+    })).sort((a, b) => a.message - b.message);
     this.#copySpans = new Spans(
       Float64Array.from(this.#copies, ({ message }) => sent[message]),
       Float64Array.from(this.#copies, ({ at }) => at),
@@ -109,7 +119,8 @@ export class Flights {
    * appear.
    */
   at(time: number, linger: number): Flight[] {
-    const { sent, fate } = this.#messages;
+    const { sent, ended, fate } = this.#messages;
+    const queues = Queues.of(this.#messages);
     const found: Flight[] = [];
     const usual = this.#usual;
     const addFlight = (message: number, end: number, isLost: boolean) => {
@@ -141,7 +152,8 @@ export class Flights {
     };
     const view = { start: time - 2 * linger, end: time };
     this.#spans.visit(view, (i) => {
-      const arrives = fate[i] === ARRIVED || fate[i] === UNDER_WAY;
+      const arrives = fate[i] === ARRIVED || fate[i] === UNDER_WAY ||
+        queues.joinedAt(i, ended[i]) !== undefined;
       addFlight(i, this.#ends[i], !arrives);
     });
     this.#copySpans.visit(view, (i) => {

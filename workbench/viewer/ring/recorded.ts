@@ -9,6 +9,7 @@ import { isClient } from "@glomers/checkers/history";
 import { Spans } from "../diagram/operations/spans.ts";
 import { createBadgeLookup } from "./badges.ts";
 import { type Flight, Flights, medianLatency } from "./flights.ts";
+import { Queues } from "./queues.ts";
 import {
   type Badge,
   type LinkNow,
@@ -107,13 +108,15 @@ export class Recorded {
    * begins when it is sent, and the reply's animation is delayed to follow it.
    */
   #seenFrom(i: number): number {
-    const { names, to, sent, ended } = this.run.messages ?? NO_MESSAGES;
+    const { messages } = this.run;
+    const { names, to, sent } = messages ?? NO_MESSAGES;
     const isAnswer = isClient(names[to[i]]);
     if (this.run.nodes.length === 1) {
       return sent[i] + (isAnswer ? this.flight : 0);
     }
     if (isAnswer) return sent[i];
-    return (Number.isNaN(ended[i]) ? sent[i] : ended[i]) -
+    const arrival = messages ? Queues.of(messages).leftLinkAt(i) : NaN;
+    return (Number.isNaN(arrival) ? sent[i] : arrival) -
       this.#clientShare * this.flight;
   }
 
@@ -165,7 +168,8 @@ export class Recorded {
       );
     const isAlone = run.nodes.length === 1;
     const services = isAlone ? [...run.services, CLIENTS] : run.services;
-    return { nodes, services, links, messages };
+    const queues = run.messages && Queues.of(run.messages).lengthsAt(time);
+    return { nodes, services, links, messages, queues };
   }
 
   #badgeAt(node: string, time: number): Badge | undefined {
@@ -249,7 +253,7 @@ export class Recorded {
   }
 }
 
-const NO_MESSAGES = { names: [], from: [], to: [], sent: [], ended: [] };
+const NO_MESSAGES = { names: [], from: [], to: [], sent: [] };
 
 /** Returns the links that have a message in flight. */
 function activeLinks(

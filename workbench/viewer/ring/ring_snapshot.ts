@@ -85,7 +85,10 @@ export interface RingSnapshot {
   /** The names of services, such as `lin-kv`. */
   readonly services?: readonly string[];
   readonly links: readonly LinkNow[];
+  /** The messages on the links. */
   readonly messages: readonly MessageNow[];
+  /** The number of messages in the queue of each node or service that has any. */
+  readonly queues?: ReadonlyMap<string, number>;
 }
 
 /** A clickable item in the ring. */

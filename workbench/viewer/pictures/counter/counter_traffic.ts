@@ -8,6 +8,7 @@ import {
   type MessageNow,
   type RingSnapshot,
 } from "../../ring/ring_snapshot.ts";
+import { Queues } from "../../ring/queues.ts";
 import { Recorded } from "../../ring/recorded.ts";
 import { ClusterStates, linkKey } from "../../ring/state.ts";
 import { payloadOf, tokenText } from "../../ring/token_text.ts";
@@ -76,7 +77,8 @@ export class CounterTraffic {
       const { is = "up", byHand = false } = state.nodes.get(name) ?? {};
       return { name, is, byHand };
     });
-    return { nodes, services: run.services, links, messages };
+    const queues = run.messages && Queues.of(run.messages).lengthsAt(time);
+    return { nodes, services: run.services, links, messages, queues };
   }
 
   #labelOf(

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Flights, medianLatency } from "../../ring/flights.ts";
+import { Queues } from "../../ring/queues.ts";
 import { type Messages } from "@glomers/analysis";
 import { type MessageRow, messagesOf } from "@glomers/test-support/runs";
 
@@ -82,6 +83,30 @@ Deno.test("flights: a duplicate has its own flight", () => {
   };
   assert.deepEqual(seen(messages, 8), ["0 80", "1 20", "0 20"]);
   assert.deepEqual(seen(messages, 30), ["0 75"]);
+});
+
+Deno.test("flights: a message leaves its link when it joins a queue, whatever happens to it there", () => {
+  const messages: Messages = {
+    ...messagesFrom(
+      { ended: 900 },
+      { ended: 950, fate: "undelivered" },
+      { fate: "under way" },
+    ),
+    duplicates: [{ message: 0, at: 910 }],
+    stays: [
+      { message: 0, start: 20, end: 900 },
+      { message: 1, start: 20, end: 950 },
+      { message: 2, start: 20 },
+      { message: 0, start: 40, end: 910 },
+    ],
+  };
+  const queued = (time: number) =>
+    Queues.of(messages).lengthsAt(time).get("n1");
+  assert.equal(medianLatency(messages), 20);
+  assert.deepEqual(seen(messages, 10), ["0 50", "1 50", "2 50", "0 25"]);
+  assert.deepEqual(seen(messages, 20), ["0 50"]);
+  assert.deepEqual(seen(messages, 40, 10), []);
+  assert.deepEqual([10, 20, 40, 900, 950].map(queued), [undefined, 3, 4, 3, 1]);
 });
 
 Deno.test("flights: the typical latency is the median of messages delivered between servers", () => {
