@@ -22,8 +22,9 @@ export const broadcast: Lesson = {
   summary:
     "Deliver every value to every node over an unreliable network, then " +
     "minimize the number of messages.",
-  tradeOff: "Reads can be stale. Every node replies immediately, but values " +
-    "from the other side of a partition arrive only after it heals.",
+  tradeOff: "Reads can be stale, because values from the other side of a " +
+    "partition arrive only after it heals. A broadcast waits until its value " +
+    "is stored.",
   exercise: {
     program: "lessons/broadcast/your_own.ts",
     challenge: "3c",
@@ -130,7 +131,7 @@ export const broadcast: Lesson = {
         },
         {
           trial: "Two short partitions",
-          title: "No value is lost, with less than half as many messages",
+          title: "No value is lost, with a seventh as many messages",
           flags: partitioned,
           seed: "lesson",
           valid: 20,
@@ -282,6 +283,13 @@ export const broadcast: Lesson = {
             "--nemesis-interval 3 --p-loss 0.1 --p-duplicate 0.1",
           seed: "lesson",
           valid: 10,
+        },
+        {
+          trial: "Store every value",
+          title: "Durability costs a round trip for each broadcast",
+          flags: largeCluster,
+          seed: "lesson",
+          valid: 1,
         },
       ],
     },

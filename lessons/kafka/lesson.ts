@@ -172,7 +172,7 @@ export const kafka: Lesson = {
         },
         {
           trial: "Five nodes, 50 ms latency",
-          title: "Polls are local, and the cost is a tenth of that in step 3",
+          title: "Polls are local, and the cost is a ninth of that in step 3",
           flags: slowNetwork,
           seed: "log",
           valid: 1,

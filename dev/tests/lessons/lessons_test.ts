@@ -1,4 +1,4 @@
-/** Verifies the lessons' claims and the commands and links on their pages. */
+/** Verifies the lessons' claims, and the figures, commands and links on their pages. */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,13 +12,16 @@ import {
   type LessonStep,
   seedOf,
 } from "@glomers/lessons";
-import { type Program } from "@glomers/maelstrom";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { kindsOf, type TestResult } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { needs, triedOf, tries } from "@glomers/test-support";
+import { LessonRun } from "./lesson_run.ts";
+import { findDisagreements } from "./page_check.ts";
+import { pages } from "./figures/mod.ts";
+import { settingsOf } from "./figures/page.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
@@ -30,14 +33,11 @@ const steps = lessons.flatMap((lesson) =>
 const hasLessonProgram = ({ program }: LessonStep) =>
   program.startsWith("lessons/");
 
-function figuresOf({ net, latencies, workload }: TestResult): Figures {
-  const times = workload.stableLatencies ?? latencies;
-  return {
-    msgsPerOp: net.servers.msgsPerOp,
-    median: times["0.5"],
-    max: times["1"],
-  };
-}
+const simulated = new Map<Claim, Promise<LessonRun>>();
+
+/** Returns a claim's run, which is simulated only once for all tests. */
+const runOf = (step: LessonStep, claim: Claim): Promise<LessonRun> =>
+  simulated.getOrInsertComputed(claim, () => LessonRun.of(step, claim));
 
 /** Checks a run's figures against the bounds that a claim specifies. */
 function compare(
@@ -54,11 +54,10 @@ function compare(
 }
 
 async function verifyClaim(step: LessonStep, claim: Claim): Promise<void> {
-  const { default: program }: { default: Program } = await import(
-    `file://${root}${claim.program ?? step.program}`
+  const { program, options: run, result: shown, figures } = await runOf(
+    step,
+    claim,
   );
-  const run = parseRun(claimArguments(step, claim));
-  const shown = await simulate(run, program);
   if ("fails" in claim) {
     const kinds = kindsOf(shown);
     assert.ok(kinds.includes(claim.fails), `${kinds}: ${shown.explanation}`);
@@ -69,8 +68,8 @@ async function verifyClaim(step: LessonStep, claim: Claim): Promise<void> {
       checkValid(await simulate(other, program));
     }
   }
-  compare(figuresOf(shown), claim.below, (found, bound) => found < bound);
-  compare(figuresOf(shown), claim.above, (found, bound) => found > bound);
+  compare(figures, claim.below, (found, bound) => found < bound);
+  compare(figures, claim.above, (found, bound) => found > bound);
 }
 
 function checkValid({ valid, seed, explanation }: TestResult): void {
@@ -88,6 +87,31 @@ for (const [{ id, steps: [first] }, step] of steps) {
           throw new Error(`${claim.title}: ${error.message}`);
         });
       }
+    },
+  );
+}
+
+for (const [lesson, step] of steps) {
+  Deno.test(
+    `lessons: every figure on the page of ${lesson.id}/${step.id} agrees with its runs`,
+    needs(step !== lesson.steps[0] && "slow"),
+    async () => {
+      const runs: LessonRun[] = [];
+      for (const claim of step.claims) runs.push(await runOf(step, claim));
+      const { quotes, general } = pages[lesson.id][step.id];
+      const stated = await quotes(runs, (stepNumber, runNumber) => {
+        const other = lesson.steps[stepNumber - 1];
+        return runOf(other, other.claims[runNumber - 1]);
+      });
+      const settings = runs.map((run, i) => settingsOf(run, step.claims[i]));
+      assert.deepEqual(
+        findDisagreements(read(step.text), {
+          quotes: stated,
+          settings,
+          general,
+        }),
+        [],
+      );
     },
   );
 }

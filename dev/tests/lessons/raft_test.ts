@@ -9,6 +9,7 @@ import { claimArguments, raft, seedOf } from "@glomers/lessons";
 import { type LogChange } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun } from "@glomers/cluster/options";
+import { type State, stateAt } from "./raft_state.ts";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -16,32 +17,11 @@ const root = new URL("../../../", import.meta.url);
 const PRECISION = 10;
 const NS_PER_MS = 1e6;
 
-/** The state of a node. Each entry of `log` has the form `TERM:REQUEST`. */
-interface State {
-  readonly role?: string;
-  readonly term?: number;
-  readonly commit?: number;
-  readonly log: readonly string[];
-}
-
 interface Request {
   /** The request and its outcome, such as `write 2 ok`. */
   readonly text: string;
   readonly start: number;
   readonly end: number;
-}
-
-function stateAt(changes: readonly LogChange[], time: number): State {
-  let state: State = { log: [] };
-  for (const change of changes.filter((change) => change.time <= time)) {
-    const added = change.entries.map(({ term, text }) => {
-      const { type, value = "" } = JSON.parse(text) ?? {};
-      return `${term}:${type}${value}`;
-    });
-    const log = [...state.log.slice(0, change.from - 1), ...added];
-    state = { ...change, log };
-  }
-  return state;
 }
 
 /** Simulates a run of a step. Both are numbered from 1, as on the pages. */
