@@ -109,12 +109,12 @@ const mainCommands: readonly UserCommand[] = [
   {
     name: "lab",
     summary: "Open lessons, clusters and runs in a browser",
-    load: () => import("@glomers/lab"),
+    load: async () => ({ command: (await import("./commands/lab.ts")).lab }),
   },
   {
     name: "serve",
     summary: "Open the stored runs in a browser",
-    load: async () => ({ command: (await import("@glomers/lab")).serve }),
+    load: async () => ({ command: (await import("./commands/lab.ts")).serve }),
   },
   {
     name: "doc",

@@ -12,6 +12,7 @@ export {
   skipped,
 } from "../browser/chromium.ts";
 export { findLowContrastText } from "../browser/contrast.ts";
+export { downloadProject } from "../browser/downloads.ts";
 export {
   command,
   editor,

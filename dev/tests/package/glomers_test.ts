@@ -11,7 +11,13 @@ import { assertCompiles } from "./compiles.ts";
 import { testKilledCommands } from "./killed_commands.ts";
 import { DENO_CACHE, UserProjects } from "./user_project.ts";
 import { pythonNode } from "@glomers/test-support/nodes";
-import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
+import {
+  seeVerdict,
+  show,
+  testPage,
+  until,
+  write,
+} from "@glomers/test-support/browser";
 import { codeOf } from "@glomers/test-support/system";
 import { escapeInlineScript, runDeno } from "@glomers/bundles";
 import { linesOf } from "@glomers/common";
@@ -455,6 +461,7 @@ testPage("glomers: the archive's lab plays a run in a browser", async () => {
   await using lab = new Deno.Command("node", {
     args: ["node_modules/.bin/glomers", "lab", "--no-open", "--port", "0"],
     cwd: there.folder,
+    env: { HOME: there.home },
     stdin: "null",
     stdout: "piped",
   }).spawn();
@@ -479,6 +486,13 @@ testPage("glomers: the archive's lab plays a run in a browser", async () => {
       "test -f lib/maelstrom.ts && npx glomers status",
   );
   assert.equal(code, 0, err);
+  await shown.page.getByRole("link", { name: /^Start/ }).click();
+  await write(shown.page, "// saved");
+  await until(
+    async () =>
+      (await there.run("grep saved ~/glomers-lab/echo.ts")).code === 0,
+    "the answer is in the home folder",
+  );
   assert.deepEqual(shown.problems, []);
 }, needs("npm", "unzip", "slow"));
 

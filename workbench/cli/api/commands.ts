@@ -27,6 +27,7 @@ export { simulateCommand } from "../commands/simulate/simulate.ts";
 export { command as testCommand, parseTestOptions } from "../commands/test.ts";
 export { loadCustomWorkload } from "../custom_workload.ts";
 export { createProject } from "../project/create_project.ts";
+export { LabProject } from "../project/lab_project.ts";
 export { languages } from "../project/languages.ts";
 export { Project } from "../project/project.ts";
 export { summarizeRun } from "../run_summary.ts";

@@ -17,6 +17,7 @@ import { number, toggle, UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
 import { bundle, isBundled } from "@glomers/bundles";
 import { authorOf } from "@glomers/store";
+import { type WorkFolder } from "../run/project/work.ts";
 import { openInBrowser } from "./browser.ts";
 import { listen, type Listening } from "./listen.ts";
 import { createLabHandler, type Handler } from "./server.ts";
@@ -59,12 +60,19 @@ const serveSyntax: ServerCommand = {
   page: "",
 };
 
-export const command: CommandModule = { syntax: labSyntax, run: labCommand };
+/** Returns the project for the learner's work, and reports one that is unusable. */
+type FindWork = (notify: (text: string) => void) => WorkFolder;
 
-export const serve: CommandModule = {
-  syntax: serveSyntax,
-  run: (args, signal) => labCommand(args, signal, serveSyntax),
-};
+/** Returns the two commands. Projects belong to the command line's package. */
+export function labCommands(
+  findWork: FindWork,
+): Record<"lab" | "serve", CommandModule> {
+  const commandOf = (syntax: ServerCommand): CommandModule => ({
+    syntax,
+    run: (args, signal) => labCommand(args, signal, syntax, findWork),
+  });
+  return { lab: commandOf(labSyntax), serve: commandOf(serveSyntax) };
+}
 
 /**
  * Parses the command's arguments. Throws a `UsageError` if they are invalid.
@@ -96,21 +104,24 @@ const pages = ["runs", "app", "editor", "worker"] as const;
 async function labCommand(
   args: readonly string[],
   signal: AbortSignal,
-  syntax: ServerCommand = labSyntax,
+  syntax: ServerCommand,
+  findWork: FindWork,
 ): Promise<number> {
   const { folder, port, noOpen } = parseLabOptions(args, syntax);
   const store = resolve(folder ?? "store");
   if (folder !== undefined) checkStore(folder);
+  const work = findWork(console.error);
   makePages(console.error);
   signal.throwIfAborted(); // stderr may have been closed
   let handler: Handler | undefined;
   const server = await listenOn(port, signal, (request) => {
-    handler ??= createLabHandler(store, server.port);
+    handler ??= createLabHandler(store, server.port, work);
     return handler(request);
   });
   const address = `http://127.0.0.1:${server.port}/`;
   console.log(
-    `The lab: ${address}playground/\nAll runs: ${address}\nPress Ctrl-C to stop.`,
+    `The lab: ${address}playground/\nAll runs: ${address}\n` +
+      `Your answers: ${work.read().folder}\nPress Ctrl-C to stop.`,
   );
   // The address has already been printed, so the lab is usable even if no
   // browser opens.

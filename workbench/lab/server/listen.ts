@@ -57,13 +57,18 @@ async function answer(
 ): Promise<void> {
   const { method = "GET", headers, url = "/" } = incoming;
   const hasBody = method !== "GET" && method !== "HEAD";
+  const body = hasBody ? await textOf(incoming) : undefined;
+  if (body !== undefined && body.length > MAX_BODY) {
+    outgoing.writeHead(413).end("The text is too long for the lab's server.");
+    return;
+  }
   const response = await handle(
     new Request(new URL(url, `http://${headers.host ?? "localhost"}`), {
       method,
       headers: Object.entries(headers).flatMap(([name, value]) =>
         value === undefined ? [] : [[name, `${value}`] as [string, string]]
       ),
-      ...(hasBody && { body: await textOf(incoming) }),
+      body,
     }),
   );
   outgoing.writeHead(response.status, Object.fromEntries(response.headers));
@@ -72,16 +77,17 @@ async function answer(
 }
 
 /**
- * The maximum length of a request body, in characters. The lab's own requests
- * are far shorter.
+ * The maximum length of a request body, in characters. The longest requests have
+ * two versions of an answer.
  */
-const MAX_BODY = 1 << 16;
+const MAX_BODY = 1 << 23;
 
+/** Reads a body, but discards most of what exceeds the maximum length. */
 async function textOf(incoming: IncomingMessage): Promise<string> {
   let text = "";
-  for await (const chunk of incoming) {
-    text += chunk;
-    if (text.length > MAX_BODY) throw new RangeError("the request is too long");
+  // A chunk may end inside a character.
+  for await (const chunk of incoming.setEncoding("utf8")) {
+    if (text.length <= MAX_BODY) text += chunk;
   }
   return text;
 }

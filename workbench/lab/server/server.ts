@@ -1,6 +1,6 @@
 /**
- * The lab's request handler, which serves the pages, the list of runs and each
- * run's report and files.
+ * The lab's request handler, which serves the pages, the learner's work, the
+ * list of runs and each run's report and files.
  *
  * Any page open in the user's browser can send requests to this server, so the
  * server accepts requests only from the lab's own pages. It also requires a
@@ -20,6 +20,7 @@ import { removeRuns, REPORT } from "@glomers/store";
 import { bundle } from "@glomers/bundles";
 import { readStoredRun } from "@glomers/store/stored-run";
 import { render, saveReport } from "@glomers/viewer/html";
+import { type WorkFolder } from "../run/project/work.ts";
 import {
   currentPrograms,
   playgroundPage,
@@ -28,9 +29,11 @@ import {
 } from "../site/lab_page.ts";
 import { languageScript } from "../site/language_script.ts";
 import { projectScript } from "../site/project_script.ts";
+import { HttpError } from "./http_error.ts";
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
 import { isSweep } from "./sweeps.ts";
+import { WorkAccess } from "./work.ts";
 
 /** A request handler, independent of ports and sockets. */
 export type Handler = (request: Request) => Promise<Response>;
@@ -81,21 +84,21 @@ const types: Readonly<Record<string, string>> = {
 };
 const binaries: ReadonlySet<string> = new Set([".jepsen", ".fressian", ".gz"]);
 
-/** An error that becomes an HTTP error response. */
-class HttpError extends Error {
-  constructor(readonly status: number, message: string) {
-    super(message);
-  }
-}
-
 /**
  * Creates the lab's request handler.
  *
  * @param store the absolute path of the store
  * @param port the port that the server listens on
+ * @param folder the project for the learner's work. Without one, the page saves
+ * the work in the browser, as on the static site.
  */
-export function createLabHandler(store: string, port: number): Handler {
+export function createLabHandler(
+  store: string,
+  port: number,
+  folder?: WorkFolder,
+): Handler {
   const runs = new Runs(store);
+  const work = folder && new WorkAccess(folder);
   const token = randomBytes(32).toString("base64url");
   const hosts = ["127.0.0.1", "localhost", "[::1]"].map((host) =>
     `${host}:${port}`
@@ -105,9 +108,13 @@ export function createLabHandler(store: string, port: number): Handler {
     const { method } = request;
     const { pathname } = new URL(request.url);
     checkSource(request, hosts);
+    if (work && pathname === "/playground/work") {
+      const body = JSON.stringify(await work.answer(request));
+      return pageResponse("application/json", body);
+    }
     if (method === "POST") {
       if (pathname !== "/delete") {
-        throw new HttpError(405, "Only /delete accepts POST.");
+        throw new HttpError(405, `${pathname} does not accept POST.`);
       }
       return await remove(request, runs, token);
     }
@@ -141,8 +148,9 @@ export function createLabHandler(store: string, port: number): Handler {
     if (pathname === "/playground/language.js") {
       return pageResponse("text/javascript", await languageScript());
     }
+    if (work && pathname === "/playground/token") return work.frame(request);
     if (pathname.startsWith("/playground/")) {
-      return playground(request, pathname.slice("/playground/".length));
+      return playground(request, pathname.slice("/playground/".length), folder);
     }
     throw new HttpError(404, `${pathname} was not found.`);
   };
@@ -277,10 +285,14 @@ function tagged(request: Request, value: object): Response {
  * Serves the lab's main page and its assets. The server never executes node
  * programs. They run only in the browser.
  */
-function playground(request: Request, name: string): Response {
+function playground(
+  request: Request,
+  name: string,
+  folder: WorkFolder | undefined,
+): Response {
   if (name === "") {
     const { origin } = new URL(request.url);
-    const host = { programs: `${origin}/playground/programs` };
+    const host = { address: `${origin}/playground/`, work: folder?.read() };
     const response = pageResponse("text/html", playgroundPage(host));
     response.headers.set(
       "Content-Security-Policy",

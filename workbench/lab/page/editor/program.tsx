@@ -13,7 +13,7 @@ import { type Plan, programOf, unedited } from "../../run/plan.ts";
 import { type ErrorReport, type LogLine } from "../../run/protocol.ts";
 import { withProgram } from "../../run/program_defaults.ts";
 import { renderInlineCode } from "../inline_code.tsx";
-import { useSavedValues } from "../storage/use_saved_values.ts";
+import { savedValues, useValues } from "../storage/use_saved_values.ts";
 import { ApiReference } from "./api_reference.tsx";
 import { Drafts } from "./drafts.ts";
 import { KEYS } from "./editor_keys.ts";
@@ -52,7 +52,7 @@ export function ProgramPanel(props: Props) {
   const original = programs[path] ?? "";
   const text = plan.edits[path] ?? original;
   const mark = useMemo(() => markOf(failure, path), [failure, path]);
-  const drafts = new Drafts(useSavedValues());
+  const drafts = new Drafts(useValues(savedValues));
   const otherDraft = drafts.other(path, text);
   // Several keystrokes may arrive before the next render.
   const shown = useRef(text);

@@ -8,7 +8,10 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { allStages, exercises } from "@glomers/exercises";
 import { type archive, type ArchiveFiles } from "../../run/project/archive.ts";
 import { asExecutable } from "../../run/project/executable.ts";
+import { answerFile } from "../../run/project/work.ts";
 import { save } from "../download.ts";
+import { loadScript } from "../load_script.ts";
+import { Confirmation } from "./dialog.tsx";
 import { type SavedWork } from "./saved_work.ts";
 
 const FOLDER = "my-glomers";
@@ -19,15 +22,18 @@ interface ProjectScript {
   readonly default: ArchiveFiles;
 }
 
-/** The number of times that the script could not be loaded. */
-let failures = 0;
+interface Props {
+  readonly work: SavedWork;
+  readonly label: string;
+}
 
-export function DownloadProject({ work }: { readonly work: SavedWork }) {
+export function DownloadProject({ work, label }: Props) {
   const [problem, setProblem] = useState<string>();
   const download = async () => {
-    setProblem(undefined);
     try {
-      const { archive, default: template } = await loadScript();
+      const { archive, default: template } = await loadScript<ProjectScript>(
+        "project.js",
+      );
       const files = {
         ...template,
         ...answerFiles(work),
@@ -38,37 +44,36 @@ export function DownloadProject({ work }: { readonly work: SavedWork }) {
       setProblem(messageOf(error));
     }
   };
+  const downloadAnswers = () => {
+    for (const [file, code] of Object.entries(answerFiles(work))) {
+      save(file, code);
+    }
+    setProblem(undefined);
+  };
   return (
     <>
       <button type="button" class="link" onClick={download}>
-        Download all answers as a project
+        {label}
       </button>
       {problem !== undefined && (
-        <span class="error-message" role="alert">
-          Cannot create the project. Check that the lab's server is reachable,
-          and try again. ({problem})
-        </span>
+        <Confirmation
+          title="Cannot create the project"
+          action="Download only my answers"
+          confirm={downloadAnswers}
+          close={() => setProblem(undefined)}
+        >
+          Check that the lab's server is reachable, and try again. ({problem})
+        </Confirmation>
       )}
     </>
   );
-}
-
-async function loadScript(): Promise<ProjectScript> {
-  // A browser remembers a failed import, so a retry needs another URL.
-  const url = new URL(`project.js?retry=${failures}`, document.baseURI);
-  try {
-    return await import(url.href);
-  } catch (error) {
-    failures++;
-    throw error;
-  }
 }
 
 /** Returns the programs that the learner has edited. */
 function answerFiles(work: SavedWork): ArchiveFiles {
   const files: Record<string, string> = {};
   for (const exercise of exercises) {
-    const file = `${exercise.id}.ts`;
+    const file = answerFile(exercise);
     const code = work.code(exercise);
     if (code !== undefined) files[file] = asExecutable(file, code);
   }

@@ -5,13 +5,13 @@
  */
 import { allStages, exercises } from "@glomers/exercises";
 import { addressOfStage } from "../../run/routes.ts";
-import { useSavedValues } from "../storage/use_saved_values.ts";
+import { projectValues, useWorkValues } from "../storage/use_saved_values.ts";
 import { DownloadProject } from "./download_project.tsx";
 import { SavedWork } from "./saved_work.ts";
 import { LevelMark } from "./tick.tsx";
 
 export function ExerciseList() {
-  const work = new SavedWork(useSavedValues());
+  const work = new SavedWork(useWorkValues());
   const stages = allStages.map(({ stage }) => stage);
   const passed = stages.filter((stage) => work.hasPassed(stage)).length;
   const lower =
@@ -33,10 +33,13 @@ export function ExerciseList() {
         <span class="soft">
           {passed} of {stages.length}{" "}
           stages passed{lower > 0 && `, ${lower} of them at fly.io's level`}.
-          Your work is saved only in this browser.
         </span>
-        <DownloadProject work={work} />
+        <DownloadProject
+          work={work}
+          label="Download all answers as a project"
+        />
       </p>
+      <WorkLocation />
       {exercises.map(({ id, challenge, title, stages }) => (
         <section key={id} aria-label={title}>
           <h2>{challenge}. {title}</h2>
@@ -58,5 +61,24 @@ export function ExerciseList() {
         </section>
       ))}
     </main>
+  );
+}
+
+function WorkLocation() {
+  if (projectValues === undefined) {
+    return (
+      <p class="location soft">Your work is saved only in this browser.</p>
+    );
+  }
+  const { folder, problem, hasUnsaved } = projectValues;
+  return (
+    <p class="location soft">
+      Your work is saved in{" "}
+      <code>{folder}</code>, where you can also edit and check it without the
+      lab.{" "}
+      {problem !== undefined && !hasUnsaved && (
+        <span class="not-saved" role="alert">{problem}</span>
+      )}
+    </p>
   );
 }

@@ -15,14 +15,17 @@ import { type Exercise, nextStage, type Stage } from "@glomers/exercises";
 import { type Level, levelOf } from "@glomers/search/exercises";
 import { plain } from "@glomers/checkers/findings";
 import { headlineOf } from "../../run/check/headline.ts";
+import { type CheckState } from "../../run/check/stage_check.ts";
 import { type Catalog } from "../../run/catalog.ts";
 import { withPortableImports } from "../../run/portable_imports.ts";
+import { digestOf } from "../../run/project/last_result.ts";
+import { answerFile } from "../../run/project/work.ts";
 import { addressOfStage } from "../../run/routes.ts";
 import { ApiReference } from "../editor/api_reference.tsx";
 import { Editor } from "../editor/editor.tsx";
 import { markOf } from "../editor/error_mark.ts";
 import { type EditorProps } from "../editor/text_editor.ts";
-import { useSavedValues } from "../storage/use_saved_values.ts";
+import { useWorkValues } from "../storage/use_saved_values.ts";
 import { Console } from "./console.tsx";
 import { Result } from "./result.tsx";
 import { StepPanel } from "./result/step_panel.tsx";
@@ -46,9 +49,13 @@ interface Props {
  * Renders a stage. Give each stage its own `key`, so that no state is reused.
  */
 export function ExerciseScreen({ catalog, exercise, stage }: Props) {
-  const values = useSavedValues();
+  const values = useWorkValues();
   const work = new SavedWork(values);
-  const check = useCheck(stage);
+  const file = answerFile(exercise);
+  const isLatest = ({ source }: CheckState): boolean =>
+    source !== undefined &&
+    work.lastResult(stage)?.digest === digestOf(source.files[file]);
+  const check = useCheck(stage, isLatest);
   const step = useSelectedStep(check.state);
   const [tab, setTab] = useState<Tab>("Task");
   const [cursor, setCursor] = useState<EditorProps["cursor"]>();
@@ -57,7 +64,6 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const [isConsoleOpen, setConsoleOpen] = useState(false);
   const [hintRequests, setHintRequests] = useState(0);
 
-  const file = `${exercise.id}.ts`;
   const starter = withPortableImports(catalog.exerciseFiles[exercise.starter]);
   // Read the saved code at the time of use, because typing can outpace
   // rendering.
@@ -70,8 +76,10 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const mark = useMemo(() => markOf(error, file), [error, file]);
   const shownMarker = step.position ? step.marker : marker;
   const last = status === "idle" ? work.lastResult(stage) : undefined;
-  const checkedCode = source?.files[file] ?? last?.code;
-  const isOutdated = checkedCode !== undefined && checkedCode !== code;
+  const checkedCode = source?.files[file];
+  const isOutdated = checkedCode === undefined
+    ? last !== undefined && last.digest !== digestOf(code)
+    : checkedCode !== code;
   const finished = status === "checking" ? undefined : outcomes;
   const level = last ? last.level : levelOf(finished ?? {});
   const isSolved = level !== undefined && !isOutdated;
@@ -81,10 +89,14 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
     if (level !== undefined) work.markPassed(stage, level);
   }, [level]);
   const finding = check.state.shown?.outcome.document?.findings.at(0);
+  const savedSource = useRef(source);
   useLayoutEffect(() => {
     if (status !== "passed" && status !== "failed") return;
+    // Selecting another run of a check must not replace another tab's result.
+    if (source === savedSource.current && !isLatest(check.state)) return;
+    savedSource.current = source;
     work.setLastResult(stage, {
-      code: checkedCode ?? code,
+      digest: digestOf(checkedCode ?? code),
       headline: headlineOf(check.state),
       reason: finding ? plain(finding.headline) : error?.message,
       level,
@@ -157,8 +169,8 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           isTaskOpen={isTaskOpen}
           toggleTask={() => setTaskOpen(!isTaskOpen)}
           file={file}
-          code={code}
-          problem={values.problem}
+          work={work}
+          isSaved={!values.isFailing}
           reset={code === starter ? undefined : reset}
         />
         <Editor

@@ -16,11 +16,11 @@ import { counted } from "@glomers/common";
 import { SentenceText, type Stepping } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";
+import { type LastResult } from "../../run/project/last_result.ts";
 import { FlyIoPerformance } from "./result/fly_io_figures.tsx";
 import { Performance } from "./result/performance.tsx";
 import { LineLink, RunView } from "./result/run_view.tsx";
 import { SeedDots } from "./result/seed_dots.tsx";
-import { type LastResult } from "./saved_work.ts";
 import { type Check } from "./use_check.ts";
 
 export interface ResultProps {

@@ -5,24 +5,23 @@
  * @module
  */
 import { useState } from "preact/hooks";
-import { withPortableImports } from "../../run/portable_imports.ts";
-import { save } from "../download.ts";
-import { type SaveProblem } from "../storage/saved_values.ts";
 import { Confirmation } from "./dialog.tsx";
+import { DownloadProject } from "./download_project.tsx";
+import { type SavedWork } from "./saved_work.ts";
 import { Tick } from "./tick.tsx";
 
 interface Props {
   readonly isTaskOpen: boolean;
   readonly toggleTask: () => void;
   readonly file: string;
-  readonly code: string;
-  readonly problem: SaveProblem | undefined;
+  readonly work: SavedWork;
+  readonly isSaved: boolean;
   /** Restores the starter. It is omitted if the code is unedited. */
   readonly reset?: () => void;
 }
 
 export function Toolbar(
-  { isTaskOpen, toggleTask, file, code, problem, reset }: Props,
+  { isTaskOpen, toggleTask, file, work, isSaved, reset }: Props,
 ) {
   const [isConfirming, setConfirming] = useState(false);
   return (
@@ -36,7 +35,7 @@ export function Toolbar(
         {isTaskOpen ? "Hide task" : "Show task"}
       </button>
       <b>{file}</b>
-      {problem === undefined
+      {isSaved
         ? (
           <span class="soft">
             <Tick /> Saved
@@ -52,13 +51,7 @@ export function Toolbar(
           Reset
         </button>
       )}
-      <button
-        type="button"
-        class="link"
-        onClick={() => save(file, withPortableImports(code))}
-      >
-        Download
-      </button>
+      <DownloadProject work={work} label="Download" />
       {isConfirming && (
         <Confirmation
           title="Reset to the starter?"

@@ -31,14 +31,25 @@ const WARM_UP = 500;
 /** The finished check of each stage that the learner has left. */
 const finished = new Map<Stage, CheckState>();
 
-/** Returns the check of a stage, starting from its last result on this page. */
-export function useCheck(stage: Stage): Check {
+/**
+ * Returns the check of a stage, starting from its last result on this page.
+ *
+ * @param isLatest returns false for a result that another tab has superseded
+ */
+export function useCheck(
+  stage: Stage,
+  isLatest: (state: CheckState) => boolean,
+): Check {
   const workers = useMemo(() => new RunnerQueue(), []);
   const player = useMemo(() => new Player(), []);
-  const stageCheck = useMemo(
-    () => new StageCheck(stage, workers, finished.get(stage)),
-    [stage],
-  );
+  const stageCheck = useMemo(() => {
+    const last = finished.get(stage);
+    return new StageCheck(
+      stage,
+      workers,
+      last && isLatest(last) ? last : undefined,
+    );
+  }, [stage]);
   useWatched(stageCheck);
   useEffect(() => () => {
     stageCheck.stop();

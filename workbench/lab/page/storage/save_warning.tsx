@@ -1,10 +1,12 @@
 /**
- * The warning that appears on every screen while work cannot be saved.
+ * The warnings that appear on every screen while work cannot be saved.
  *
  * @module
  */
+import { answerFile, exerciseOfKey } from "../../run/project/work.ts";
+import { type ProjectValues } from "./project_values.ts";
 import { type SaveProblem } from "./saved_values.ts";
-import { useSavedValues } from "./use_saved_values.ts";
+import { projectValues, savedValues, useValues } from "./use_saved_values.ts";
 
 const reasons: Readonly<Record<SaveProblem, string>> = {
   full: "the browser's storage for this site is full",
@@ -12,8 +14,15 @@ const reasons: Readonly<Record<SaveProblem, string>> = {
   conflict: "another tab has saved a different version",
 };
 
-export function SaveWarning() {
-  const values = useSavedValues();
+export const SaveWarning = () => (
+  <>
+    <BrowserWarning />
+    {projectValues && <ProjectWarnings values={projectValues} />}
+  </>
+);
+
+function BrowserWarning() {
+  const values = useValues(savedValues);
   const { problem, hasUnsaved } = values;
   if (problem === undefined || !hasUnsaved) return null;
   return (
@@ -30,5 +39,40 @@ export function SaveWarning() {
         </button>
       )}
     </p>
+  );
+}
+
+function ProjectWarnings({ values }: { readonly values: ProjectValues }) {
+  const { folder, problem, hasUnsaved, conflicts } = useValues(values);
+  return (
+    <>
+      {problem !== undefined && hasUnsaved && (
+        <p class="error-message" role="alert">
+          Your work is not saved in{" "}
+          {folder}. This page keeps it and tries again every second. {problem}
+        </p>
+      )}
+      {conflicts.map((key) => (
+        <p key={key} class="error-message" role="alert">
+          This page's version of {answerFile(exerciseOfKey(key)!)}{" "}
+          is not saved, because {folder} has a different one.{" "}
+          <button
+            type="button"
+            class="link"
+            onClick={() => values.overwrite(key)}
+          >
+            Replace the file
+          </button>{" "}
+          or{" "}
+          <button
+            type="button"
+            class="link"
+            onClick={() => values.discard(key)}
+          >
+            discard this page's version
+          </button>.
+        </p>
+      ))}
+    </>
   );
 }

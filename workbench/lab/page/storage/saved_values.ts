@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { Values } from "./values.ts";
 
 /** The part of the Web Storage API that holds the values. */
 export type Backend = Pick<Storage, "getItem" | "setItem" | "removeItem">;
@@ -14,19 +15,21 @@ export type Backend = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 /** The reason that a value could not be saved. */
 export type SaveProblem = "full" | "unavailable" | "conflict";
 
-const PREFIX = "gossip-glomers.";
+/** The beginning of the lab's keys in the browser's storage. */
+export const PREFIX = "gossip-glomers.";
 
 /** Strings by key. A value that cannot be saved is kept in memory instead. */
-export class SavedValues {
+export class SavedValues extends Values {
   /** The values that the backend rejected. `undefined` is a removal. */
   readonly #unsaved = new Map<string, string | undefined>();
   /** The stored value that each rejected write was meant to replace. */
   readonly #expected = new Map<string, string | undefined>();
-  readonly #listeners = new Set<() => void>();
   #problem: SaveProblem | undefined;
 
   /** @param open returns the backend, or throws if the browser blocks it */
-  constructor(private readonly open: () => Backend) {}
+  constructor(private readonly open: () => Backend) {
+    super();
+  }
 
   /** The reason that values are not being saved, if there is one. */
   get problem(): SaveProblem | undefined {
@@ -36,6 +39,10 @@ export class SavedValues {
   /** Whether closing the page would lose a value. */
   get hasUnsaved(): boolean {
     return this.#unsaved.size > 0;
+  }
+
+  get isFailing(): boolean {
+    return this.#problem !== undefined;
   }
 
   get(key: string): string | undefined {
@@ -86,17 +93,6 @@ export class SavedValues {
       }
     }
     this.notify();
-  }
-
-  /** Calls `listener` after each change, until the result is called. */
-  subscribe(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  }
-
-  /** Notifies the listeners that values may have changed. */
-  notify(): void {
-    for (const listener of this.#listeners) listener();
   }
 }
 

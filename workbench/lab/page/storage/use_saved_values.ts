@@ -1,13 +1,37 @@
 /**
- * Connects the saved values to the browser's local storage and to components.
+ * Connects the saved values to the browser, the server and the components.
  *
  * @module
  */
 import { useLayoutEffect, useState } from "preact/hooks";
+import { type Work } from "../../run/project/work.ts";
+import { Backups } from "./backups.ts";
+import { ProjectValues } from "./project_values.ts";
 import { SavedValues } from "./saved_values.ts";
+import { type Values } from "./values.ts";
+import { requestWork } from "./work_server.ts";
 
-/** The values that all screens of the lab share. */
+/** How often to look for changed files and to retry a failed save, in ms. */
+const INTERVAL = 1000;
+
+/** The values in the browser's storage, which all screens of the lab share. */
 export const savedValues = new SavedValues(() => localStorage);
+
+/** The values in the server's project. The static site has no project. */
+export const projectValues: ProjectValues | undefined = openProject();
+
+function openProject(): ProjectValues | undefined {
+  const embedded = document.getElementById("work")?.textContent;
+  if (!embedded) return undefined;
+  const work: Work = JSON.parse(embedded);
+  const backups = new Backups(() => localStorage, work.folder);
+  const values = new ProjectValues(work, requestWork, backups);
+  setInterval(() => values.sync(), INTERVAL);
+  // A browser delays the timers of a hidden tab.
+  addEventListener("focus", () => values.sync());
+  values.sync();
+  return values;
+}
 
 // Show the changes of other tabs, including changes that were made while this
 // page was in the browser's back/forward cache.
@@ -16,15 +40,21 @@ addEventListener("pageshow", () => savedValues.notify());
 
 // Ask for confirmation before unsaved work is lost.
 addEventListener("beforeunload", (event) => {
-  if (savedValues.hasUnsaved) event.preventDefault();
+  if (savedValues.hasUnsaved || projectValues?.hasUnsaved) {
+    event.preventDefault();
+  }
 });
 
-/** Returns the saved values and renders again whenever they change. */
-export function useSavedValues(): SavedValues {
+/** Renders again whenever the values change. */
+export function useValues<T extends Values>(values: T): T {
   const [, setVersion] = useState(0);
   useLayoutEffect(
-    () => savedValues.subscribe(() => setVersion((version) => version + 1)),
-    [],
+    () => values.subscribe(() => setVersion((version) => version + 1)),
+    [values],
   );
-  return savedValues;
+  return values;
 }
+
+/** Returns the values that hold the answers and the progress. */
+export const useWorkValues = (): Values =>
+  useValues<Values>(projectValues ?? savedValues);

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/common";
 import { makePages } from "../../server/lab.ts";
 import {
+  denoEnvironment,
   glomers,
   withStore,
   workbenchRunFiles,
@@ -30,6 +31,8 @@ const lab = (store: string, ...args: readonly string[]) =>
       "--no-open",
       ...args,
     ],
+    // The lab keeps its project in the home folder.
+    env: { ...denoEnvironment(), HOME: store },
     stdin: "null",
     stdout: "piped",
     stderr: "piped",

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import {
+  downloadProject,
   editor,
-  repeat,
   rightAnswer,
   SENDING_LINE,
   show,
@@ -12,6 +12,7 @@ import {
   write,
   wrongAnswer,
 } from "@glomers/test-support/browser";
+import { shell } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 const button = (page: Page, name: string) =>
@@ -23,15 +24,6 @@ const link = (page: Page, name: string | RegExp) =>
 /** Waits until the editor shows a text. */
 const seeCode = (page: Page, text: string) =>
   editor(page).filter({ hasText: text }).waitFor();
-
-async function download(page: Page): Promise<string> {
-  const [file] = await Promise.all([
-    page.waitForEvent("download"),
-    button(page, "Download").click(),
-  ]);
-  assert.equal(file.suggestedFilename(), "broadcast.ts");
-  return await Deno.readTextFile(await file.path());
-}
 
 testPage(
   "exercise: a learner fails 3c, fixes the code and moves on",
@@ -139,25 +131,21 @@ testPage(
       );
     });
 
-    await t.step("the download runs unchanged in another folder", async () => {
-      const code = await download(page);
-      assert.equal(code, rightAnswer);
-      const folder = await Deno.makeTempDir();
-      try {
-        await Deno.writeTextFile(`${folder}/broadcast.ts`, code);
-        const { code: status, out } = await repeat(
-          "./run.sh simulate -w broadcast --program=broadcast.ts " +
-            "--time-limit 2 --seed 1",
-          folder,
-        );
-        assert.equal(status, 0, out);
-      } finally {
-        await Deno.remove(folder, { recursive: true });
-      }
+    await t.step("the download runs as a process", async () => {
+      using project = await downloadProject(button(page, "Download"));
+      assert.equal(
+        project.read("broadcast.ts").replace(/^#!.*\n/, ""),
+        rightAnswer,
+      );
+      const { code, text } = await shell(
+        '"$GLOMERS" test -w broadcast --bin broadcast.ts --node-count 1 --time-limit 1 --converges-within 1',
+        project.root,
+      );
+      assert.equal(code, 0, text);
     });
     assert.deepEqual(problems, []);
   },
-  needs("slow"),
+  needs("unzip", "slow"),
 );
 
 testPage("exercise: work is not lost or revealed by accident", async (t) => {
@@ -203,7 +191,7 @@ testPage("exercise: work is not lost or revealed by accident", async (t) => {
     await button(page, "Reset").click();
     await button(page, "Reset my code").click();
     await seeCode(page, "export default");
-    assert.match(await download(page), /from "glomers";/);
+    await seeCode(page, 'from "glomers";');
   });
 
   await t.step(

@@ -1,14 +1,16 @@
 /** Browser tests of downloading all answers from the static site. */
 import assert from "node:assert/strict";
-import { join } from "node:path";
+import { dirname } from "node:path";
 import {
+  downloadProject,
   rightAnswer,
   show,
   Site,
   testPage,
+  until,
   write,
 } from "@glomers/test-support/browser";
-import { folderWith, Learner, shell } from "@glomers/test-support/system";
+import { Learner, shell } from "@glomers/test-support/system";
 import { needs } from "@glomers/test-support";
 
 /** An answer without a shebang line, a name or a call of `run`. */
@@ -33,9 +35,7 @@ async function succeed(line: string, folder: string): Promise<string> {
 testPage("project: the answers work outside the browser", async (t) => {
   await using site = new Site();
   await using shown = await show(site.address("#exercises"));
-  using folder = folderWith({});
   const { page } = shown;
-  const root = join(folder.path, "my-glomers");
   const button = page.getByRole("button", { name: /^Download all/ });
   const showList = () =>
     page.getByRole("link", { name: "Exercises", exact: true }).first().click();
@@ -57,19 +57,21 @@ testPage("project: the answers work outside the browser", async (t) => {
   await showList();
 
   await t.step(
-    "the script loads on demand, and again after a failure",
+    "without the project's script, the answers are offered",
     async () => {
+      const names: string[] = [];
+      page.on("download", (file) => names.push(file.suggestedFilename()));
       await page.route(/project\.js/, (route) => route.abort(), { times: 1 });
       await button.click();
-      await page.getByRole("alert").waitFor();
-      const [file] = await Promise.all([
-        page.waitForEvent("download"),
-        button.click(),
-      ]);
-      await file.saveAs(join(folder.path, file.suggestedFilename()));
-      await succeed("unzip my-glomers.zip", folder.path);
+      await page.getByRole("button", { name: "Download only my answers" })
+        .click();
+      await until(() => Promise.resolve(names.length === 3), "all are saved");
+      assert.deepEqual(names.sort(), ["broadcast.ts", "echo.ts", "kafka.ts"]);
     },
   );
+
+  using project = await downloadProject(button);
+  const { root } = project;
 
   await t.step("the other files and all modes are those of new", async () => {
     using learner = new Learner("typescript");
@@ -99,7 +101,7 @@ testPage("project: the answers work outside the browser", async (t) => {
 
   await t.step("an answer runs as a process from another folder", async () => {
     const line = `echo '${REQUESTS}' | my-glomers/echo.ts`;
-    assert.match(await succeed(line, folder.path), /"echo_ok".*"hello"/);
+    assert.match(await succeed(line, dirname(root)), /"echo_ok".*"hello"/);
   });
 
   await t.step({

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type Locator, type Page } from "playwright-core";
 import {
+  downloadProject,
   editor,
   rightAnswer,
   show,
@@ -25,7 +26,7 @@ function test(
     await editor(shown.page).waitFor();
     await perform(shown.page, t);
     assert.deepEqual(shown.problems, []);
-  }, needs("slow"));
+  }, needs("unzip", "slow"));
 }
 
 const button = (page: Page, name: string): Locator =>
@@ -168,11 +169,8 @@ test(
     await warning(page, "blocks storage").waitFor();
     await page.goBack();
     await assertAsksBeforeReload(page);
-    const [file] = await Promise.all([
-      page.waitForEvent("download"),
-      button(page, "Download").click(),
-    ]);
-    assert.equal(await Deno.readTextFile(await file.path()), "const x = ;");
+    using project = await downloadProject(button(page, "Download"));
+    assert.match(project.read("broadcast.ts"), /^const x = ;$/m);
   },
   `Object.defineProperty(globalThis, "localStorage", {
     get() { throw new DOMException("Access is denied", "SecurityError"); },
