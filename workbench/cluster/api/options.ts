@@ -7,10 +7,17 @@ export { Choices } from "../base/choices.ts";
 export { latencies } from "../latencies/by_name.ts";
 export { displayPath } from "../options/flags/files.ts";
 export { numberedNodeIds } from "../options/flags/node_names.ts";
-export { parseRun, runOptions, simulatedRun } from "../options/flags/parse.ts";
+export {
+  checkFaultScript,
+  parseRun,
+  runOptions,
+  simulatedRun,
+  withFlag,
+} from "../options/flags/parse.ts";
 export {
   commandFor,
   commandOnPage,
+  concurrencyOf,
   simulateCommandFor,
   testCommandFor,
   wordsFor,

@@ -17,6 +17,7 @@ export {
   formatValue,
   MESSAGES,
 } from "../sweep/figures.ts";
+export { parseAxis, refuseAxis } from "../sweep/parse_axis.ts";
 export {
   type Axis,
   labelOf,

@@ -15,10 +15,14 @@ import {
   type Arguments,
   type Command,
 } from "@glomers/flags/command";
-import { type Axis, type Setting } from "@glomers/search/sweep";
+import {
+  type Axis,
+  parseAxis,
+  refuseAxis,
+  type Setting,
+} from "@glomers/search/sweep";
 
 const PLACEHOLDER = /\{([a-z][\w-]*)\}/gi;
-const RANGE = /^[\d.]*\d\.\.\d[\d.]*$/;
 
 /** The ways to vary what `--vary` cannot. */
 const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
@@ -37,25 +41,7 @@ const RUN_FLAGS: Flags = Object.fromEntries(
   ].filter(([name]) => !ALTERNATIVES.has(name)),
 );
 
-function refuse(text: string, problem: string): never {
-  throw new UsageError(`--vary ${text}: ${problem}`);
-}
-
 const formatAxis = ({ name, values }: Axis): string => `${name}=${values}`;
-
-function parseAxis(text: string): Axis {
-  const [, name, list] = /^-{0,2}([a-z][\w-]*)=(.+)$/is.exec(text) ??
-    refuse(
-      text,
-      "write a name and its values, as in latency=0,50,100 or disk=off,on",
-    );
-  const values = list.split(",").map((value) => value.trim());
-  if (values.some((value) => RANGE.test(value))) {
-    refuse(text, "a sweep takes no range; separate the values with commas");
-  }
-  if (new Set(values).size < values.length) refuse(text, "a value is repeated");
-  return { name, values };
-}
 
 export const varyFlag: Flag<readonly Axis[]> = {
   value: "NAME=A,B",
@@ -97,7 +83,9 @@ export function variedFlags(
   const seen = new Set<string>();
   const varied = axes.flatMap(({ name }) => {
     const key = keys.get(name);
-    if (seen.has(key ?? name)) refuse(name, "list all values in one --vary");
+    if (seen.has(key ?? name)) {
+      refuseAxis(name, "list all values in one --vary");
+    }
     seen.add(key ?? name);
     const isAlsoPlaceholder = placeholders.includes(name);
     if (key !== undefined) {
@@ -105,11 +93,11 @@ export function variedFlags(
     }
     if (isAlsoPlaceholder) return [];
     if (ALTERNATIVES.has(name)) {
-      refuse(name, `${ALTERNATIVES.get(name)} instead`);
+      refuseAxis(name, `${ALTERNATIVES.get(name)} instead`);
     }
     const advice = didYouMean(name, [...placeholders, ...keys.keys()]) ||
       `. To pass it to the node, end the command with: -- --${name} {${name}}`;
-    return refuse(
+    return refuseAxis(
       name,
       syntax.explainUnknownFlag?.(name, []) ??
         `this is not a flag of a run, and neither the node's arguments nor --env contain {${name}}${advice}`,
@@ -143,7 +131,7 @@ function occurrencesOf(
   if (flag.value === undefined) {
     if (/^(on|true|yes|1)$/.test(value)) return [""];
     if (/^(off|false|no|0)$/.test(value)) return [];
-    refuse(name, `a switch takes the values off and on, got "${value}"`);
+    refuseAxis(name, `a switch takes the values off and on, got "${value}"`);
   }
   const text = Array.isArray(flag.default) ? value.replaceAll("+", ",") : value;
   try {
@@ -152,7 +140,7 @@ function occurrencesOf(
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     if (value === "none" && flag.write(flag.default) === "") return [];
-    refuse(name, error.message);
+    refuseAxis(name, error.message);
   }
 }
 

@@ -14,10 +14,16 @@ import {
 } from "../rows.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../../workloads/by_name.ts";
-import { Arguments } from "@glomers/flags/command";
+import {
+  acceptedNames,
+  Arguments,
+  type Command,
+  UnknownFlagError,
+} from "@glomers/flags/command";
 import { camel, UsageError } from "@glomers/flags";
 import { displayPath, withScriptName } from "./files.ts";
 import { checkNames, DEFAULT_NODES, numberedNodeIds } from "./node_names.ts";
+import { wordsFor } from "./replay_command.ts";
 import { nodeFlags, program, workload } from "./tables.ts";
 import { ignoredBy, withWorkload } from "./workload_flags.ts";
 import { checkCombination } from "../requirements.ts";
@@ -30,19 +36,50 @@ const flags = {
   ...optionFlags,
 };
 
+const syntax: Command = {
+  name: "simulate",
+  synopsis: "",
+  flags,
+  takesNodeArguments: true,
+};
+
 /**
  * Parses the arguments of a simulated run.
  *
  * @throws {UsageError}
  */
 export function parseRun(words: readonly string[]): SimulatedRun {
-  const command = {
-    name: "simulate",
-    synopsis: "",
-    flags,
-    takesNodeArguments: true,
-  };
-  return simulatedRun(new Arguments(words, withWorkload(command, words)));
+  return simulatedRun(new Arguments(words, withWorkload(syntax, words)));
+}
+
+/**
+ * Returns the run whose command gives a flag once for each of the texts, and is
+ * otherwise that of `run`. The text of a switch is empty.
+ *
+ * @throws {UsageError} if that command would be refused
+ */
+export function withFlag(
+  run: SimulatedRun,
+  name: string,
+  ...texts: string[]
+): SimulatedRun {
+  const words = wordsFor(run);
+  const command = withWorkload(syntax, words);
+  const keys = acceptedNames(command.flags);
+  const key = keys.get(name);
+  if (key === undefined) {
+    throw new UnknownFlagError(`--${name}`, [...keys.keys()]);
+  }
+  return simulatedRun(new Arguments(words, command).with(key, ...texts));
+}
+
+/** @throws {UsageError} if the fault script names a node that the run lacks */
+export function checkFaultScript(
+  { faultScript, nodeIds }: Pick<RunOptions, "faultScript" | "nodeIds">,
+): void {
+  if (faultScript === undefined) return;
+  const { file, steps } = faultScript;
+  withScriptName(displayPath(file), () => checkNodes(steps, nodeIds));
 }
 
 /**
@@ -81,11 +118,7 @@ export function runOptions(given: Arguments): RunOptions {
     : named;
   checkNames(nodeIds);
   checkCombination(settings);
-  const { faultScript } = settings;
-  if (faultScript !== undefined) {
-    const { file, steps } = faultScript;
-    withScriptName(displayPath(file), () => checkNodes(steps, nodeIds));
-  }
+  checkFaultScript({ ...settings, nodeIds });
   const known = knownWorkload(settings.workload);
   // Ignored flags must still have valid values.
   if (known !== undefined) given.values(ignoredBy(known));

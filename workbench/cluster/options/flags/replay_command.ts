@@ -72,15 +72,24 @@ function programArgument(absolute: string): string {
   return path.startsWith("..") ? absolute : pathArgument(path);
 }
 
+/** Returns the value of `--concurrency`, which is per node if that is possible. */
+export function concurrencyOf(
+  { nodeIds, concurrency }: RunOptions,
+): { readonly clients: number; readonly each: boolean } {
+  const clientsPerNode = concurrency / nodeIds.length;
+  return Number.isInteger(clientsPerNode)
+    ? { clients: clientsPerNode, each: true }
+    : { clients: concurrency, each: false };
+}
+
 /** @param programFlags the arguments that specify the node program */
 function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
-  const { nodeIds, concurrency, args } = run;
+  const { nodeIds, args } = run;
   const isNumbered = nodeIds.join() === numberedNodeIds(nodeIds.length).join();
   const isDefault = nodeIds.join() === DEFAULT_NODES.join();
   // Some names cannot be written in a comma-separated list.
   const needsNodeFlags = list(nodeIds.join()).length !== nodeIds.length ||
     nodeIds.some((id) => id !== id.trim());
-  const clientsPerNode = concurrency / nodeIds.length;
   return [
     ...argumentsFor(workload, run),
     ...programFlags,
@@ -89,9 +98,7 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
       node: [],
       nodes: isNumbered || isDefault || needsNodeFlags ? undefined : nodeIds,
       nodesFile: undefined,
-      concurrency: Number.isInteger(clientsPerNode)
-        ? { clients: clientsPerNode, each: true }
-        : { clients: concurrency, each: false },
+      concurrency: concurrencyOf(run),
     }),
     ...(needsNodeFlags ? nodeIds.map((id) => `--node=${id}`) : []),
     ...OPTION_ROWS.flatMap((row) => argumentsOf(row, run[row.key])),
