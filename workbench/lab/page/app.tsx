@@ -5,7 +5,7 @@
  */
 import "../global.ts";
 import "@glomers/bundles/older-engines";
-import { render } from "preact";
+import { type ComponentChildren, render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Key, Keys, Report } from "@glomers/viewer";
 import { withExplanation } from "@glomers/store/explanation";
@@ -23,13 +23,13 @@ import {
   type DisplayMode,
   isSamePlan,
   type Plan,
-  programOf,
   withFlags,
+  withView,
 } from "../run/plan.ts";
 import { Cluster } from "./cluster/cluster.tsx";
 import { Command } from "./cluster/command.tsx";
 import { Compare } from "./compare/compare.tsx";
-import { Controls, nextSeed } from "./cluster/controls.tsx";
+import { Controls } from "./cluster/controls.tsx";
 import { Drafts } from "./editor/drafts.ts";
 import { ExerciseList } from "./exercise/exercise_list.tsx";
 import { ExerciseScreen } from "./exercise/exercise_screen.tsx";
@@ -100,7 +100,20 @@ function CurrentScreen({ lab, catalog, place }: {
       );
     case "plan":
       return place.plan.view === "simulate"
-        ? <SimulateScreen lab={lab} plan={place.plan} />
+        ? (
+          <BehindSettings lab={lab} plan={place.plan}>
+            {(openSettings) => (
+              <Simulate
+                failureSearch={lab.failureSearch}
+                plan={place.plan}
+                source={lab.sourceOf(place.plan)}
+                open={lab.openFound}
+                change={lab.change}
+                openSettings={openSettings}
+              />
+            )}
+          </BehindSettings>
+        )
         : <Planned lab={lab} catalog={catalog} plan={place.plan} />;
   }
 }
@@ -152,15 +165,11 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   useEffect(() => {
     if (isAside) scrollTo(0, 0);
   }, [isAside, plan.view]);
-  const isOld = lab.progress !== undefined ||
-    shown !== undefined && !isSamePlan(shown.plan, plan);
+  const isOld = lab.progress !== undefined || !shown?.isCurrent;
   // The other views can change the run, so its explanation is left behind.
   const showView = (view: DisplayMode) =>
-    lab.visit({
-      screen: "plan",
-      plan: { ...plan, view, explanation: undefined },
-    });
-  if (plan.view === "story" && shown?.plan.run !== plan.run) {
+    lab.visit({ screen: "plan", plan: withView(plan, view) });
+  if (plan.view === "story" && !shown?.isCurrent) {
     // Wait for the requested run instead of showing the previous run's report.
     return <main class="screen" aria-busy />;
   }
@@ -181,29 +190,24 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
             : `This report shows a run of stage ${plan.stage}. The exercise is still open in its own tab.`}
         </p>
         <Report key={shown.series} run={run} host={{ player }} />
+        <div class="commands">
+          <Command plan={plan} source={lab.sourceOf(plan)} />
+        </div>
       </div>
     );
   }
-  if (plan.view === "compare" && run && shown) {
+  if (plan.view === "compare") {
     return (
-      <>
-        <Compare
-          player={player}
-          now={{ plan: shown.plan, run }}
-          sourceOf={lab.sourceOf}
-          openSettings={() => setSettingsOpen(true)}
-          back={() => showView("play")}
-        />
-        {isSettingsOpen && (
-          <dialog class="narrative" open>
-            <Settings
-              lab={lab}
-              plan={plan}
-              close={() => setSettingsOpen(false)}
-            />
-          </dialog>
+      <BehindSettings lab={lab} plan={plan}>
+        {(openSettings) => (
+          <Compare
+            lab={lab}
+            plan={plan}
+            openSettings={openSettings}
+            back={() => showView("play")}
+          />
         )}
-      </>
+      </BehindSettings>
     );
   }
   return (
@@ -238,7 +242,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
             takeFile={lab.loadModuleFile}
           />
         )}
-      {run && shown
+      {shown
         ? (
           <Cluster
             plan={shown.plan}
@@ -247,58 +251,32 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
             isOld={isOld}
             failure={shown.failure?.message}
             act={lab.act}
+            change={change}
             explain={() => showView("story")}
-            takeBack={(step) =>
-              change((plan) => ({
-                ...plan,
-                steps: plan.steps.filter((other) => other !== step),
-              }))}
             openSettings={() => setSettingsOpen(true)}
-            nextSeed={() =>
-              change(({ run, ...plan }) => ({
-                ...plan,
-                run: { ...run, seed: nextSeed(run.seed) },
-              }))}
           />
         )
-        : (
-          <section class="cluster" aria-busy={shown === undefined}>
-            {shown?.failure && (
-              <p class="error-message" role="alert">{shown.failure.message}</p>
-            )}
-          </section>
-        )}
+        : <section class="cluster" aria-busy />}
     </main>
   );
 }
 
-function SimulateScreen({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
-  const { failureSearch, sourceOf, programs, openFound } = lab;
-  const [isSettingsOpen, setSettingsOpen] = useState(false);
-  const source = useMemo(() => sourceOf(plan), [
-    plan.run.program,
-    plan.edits,
-    programs,
-    sourceOf,
-  ]);
-  if (isSettingsOpen) {
-    return (
-      <Settings
-        lab={lab}
-        plan={plan}
-        close={() => setSettingsOpen(false)}
-      />
-    );
-  }
+/** Renders a screen on top of which the settings can open. */
+function BehindSettings(
+  { lab, plan, children }: Pick<PlannedProps, "lab" | "plan"> & {
+    readonly children: (openSettings: () => void) => ComponentChildren;
+  },
+) {
+  const [isOpen, setOpen] = useState(false);
   return (
-    <Simulate
-      failureSearch={failureSearch}
-      plan={plan}
-      source={source}
-      open={openFound}
-      change={lab.change}
-      openSettings={() => setSettingsOpen(true)}
-    />
+    <>
+      {children(() => setOpen(true))}
+      {isOpen && (
+        <dialog class="narrative" open>
+          <Settings lab={lab} plan={plan} close={() => setOpen(false)} />
+        </dialog>
+      )}
+    </>
   );
 }
 
@@ -311,30 +289,21 @@ function Settings({ lab, plan, close, compare }: {
   readonly close: () => void;
   readonly compare?: () => void;
 }) {
-  const { shown } = lab;
   return (
     <section class="narrative settings" aria-label="All settings">
       <div class="first">
         <h1>Settings</h1>
         <button type="button" class="do" onClick={close}>Done</button>
       </div>
-      <Controls
-        run={plan.run}
-        text={lab.sourceOf(plan).files[programOf(plan.run)] ?? ""}
-        change={(changes) =>
-          lab.change((plan) => ({ ...plan, run: { ...plan.run, ...changes } }))}
-        replace={(run) => lab.change((plan) => ({ ...plan, run, steps: [] }))}
-      />
+      <Controls programs={lab.programs} plan={plan} change={lab.change} />
       {compare && (
         <p>
           <button type="button" class="link" onClick={compare}>
-            Compare with another setting
+            Compare with another program or setting
           </button>
         </p>
       )}
-      {shown && plan.view !== "simulate" && (
-        <Command plan={shown.plan} source={lab.sourceOf(shown.plan)} />
-      )}
+      {compare && <Command plan={plan} source={lab.sourceOf(plan)} />}
     </section>
   );
 }
@@ -344,9 +313,8 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
   const { lesson = "" } = plan;
   const found = findStep(lesson);
   const shown = claimShown(plan);
-  const { outcome, plan: last } = lab.shown ?? {};
-  const isCurrent = outcome !== undefined && last !== undefined &&
-    isSamePlan(last, plan);
+  const outcome = lab.shown?.outcome;
+  const isCurrent = outcome !== undefined && lab.shown?.isCurrent === true;
   useEffect(() => {
     if (isCurrent && shown >= 0) progress.add(claimAddress(lesson, shown));
   }, [isCurrent, lesson, shown]);

@@ -10,8 +10,6 @@ interface Props {
   readonly type: "text" | "number";
   readonly value: string | number;
   readonly placeholder?: string;
-  readonly min?: number;
-  readonly max?: number;
   readonly step?: "any";
   readonly take: (input: HTMLInputElement) => void;
 }

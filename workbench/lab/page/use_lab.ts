@@ -19,20 +19,27 @@ import { type Catalog } from "../run/catalog.ts";
 import { type FaultAction } from "../run/fault_actions.ts";
 import { FailureSearch } from "../run/failure_search.ts";
 import { firstPlan, momentOfLesson, type Place } from "../run/routes.ts";
-import { type Plan, planFor, programOf, runOf, withStep } from "../run/plan.ts";
+import {
+  type Plan,
+  planFor,
+  programOf,
+  runOf,
+  withStep,
+  withView,
+} from "../run/plan.ts";
 import { justAfter, opensAt } from "../run/playback.ts";
 import {
   type ErrorReport,
-  JobFailed,
   type JobResult,
   type ProgramSource,
 } from "../run/protocol.ts";
 import { withProgram } from "../run/program_defaults.ts";
+import { resultKey } from "../run/result_key.ts";
 import { compileModuleFile, useDroppedFile } from "./editor/module_file.tsx";
 import { play } from "./cluster/play.ts";
 import { useCurrentPrograms } from "./current_programs.ts";
 import { useAddress } from "./use_address.ts";
-import { JobCancelled, Runner } from "./worker.ts";
+import { simulate, useResult, useRunner } from "./use_result.ts";
 import { WorkerPool } from "./simulate/worker_pool.ts";
 
 /**
@@ -46,12 +53,11 @@ const DEBOUNCE = 150;
  */
 const WARM_UP = 1500;
 
-/**
- * The displayed result. If `plan` failed to run, `outcome` is the outcome of
- * the last plan that ran.
- */
+/** The displayed result, which is either an outcome or a failure. */
 interface Shown {
   readonly plan: Plan;
+  /** Whether it belongs to the current program and settings. */
+  readonly isCurrent: boolean;
   /**
    * A counter that increases with each run, except when the run differs from
    * the previous run only in the faults that the user injected.
@@ -96,17 +102,13 @@ export interface Lab {
 export function useLab(catalog: Catalog): Lab {
   const [place, setPlace] = useState<Place>();
   const [errorMessage, setErrorMessage] = useState("");
-  const [shown, setShown] = useState<Shown>();
   const [progress, setProgress] = useState<number>();
   const player = useMemo(() => new Player(), []);
   const programs = useCurrentPrograms(catalog);
-  const runner = useMemo(() => new Runner(), []);
+  const runner = useRunner();
   useEffect(() => {
     const timer = setTimeout(() => runner.warm(), WARM_UP);
-    return () => {
-      clearTimeout(timer);
-      runner.close();
-    };
+    return () => clearTimeout(timer);
   }, [runner]);
   // The search is owned by this hook instead of the Simulate screen, so that it
   // continues while the user views a run on another screen.
@@ -125,73 +127,57 @@ export function useLab(catalog: Catalog): Lab {
 
   const visit = useAddress({ place, last, setPlace, setErrorMessage });
 
-  // When files change on disk, rerun only if the selected program's file is
-  // among them.
-  const main = plan && programOf(plan.run);
-  const saved = main === undefined ? undefined : programs[main];
-  const latest = useRef(programs);
-  latest.current = programs;
   const [compiled, setCompiled] = useState<ProgramSource["compiled"]>();
-  const sourceOf = useCallback((plan: Plan): ProgramSource => ({
+  const sourceOf = (plan: Plan): ProgramSource => ({
     main: programOf(plan.run),
-    files: { ...latest.current, ...plan.edits },
+    files: { ...programs, ...plan.edits },
     compiled,
-  }), [compiled]);
+  });
 
-  const before = useRef<Shown>();
+  /** The last plan that ran. */
+  const before = useRef<Pick<Shown, "plan" | "series">>();
   const next = useRef<number>();
-  const show = useCallback((shown: Shown) => {
-    before.current = shown;
-    setShown(shown);
-  }, []);
-  const perform = useCallback(async (plan: Plan) => {
+  const perform = async (plan: Plan, signal: AbortSignal) => {
     setProgress(0);
-    const { plan: last, outcome: old, series = 0 } = before.current ?? {};
-    try {
-      const outcome = await runner.run({
-        run: runOf(plan),
-        source: sourceOf(plan),
-        wantsDocument: true,
-        wantsVariables: true,
-      }, { progressed: setProgress });
-      const { document } = outcome;
-      // If only the manual faults changed, playback continues from the same
-      // time.
-      const isContinuation = last?.run === plan.run &&
-        last.edits === plan.edits;
-      const time = next.current;
-      next.current = undefined;
-      if (document) {
-        if (time !== undefined) play(player, document, time, true);
-        else if (isContinuation) {
-          play(player, document, player.time, !player.isPlaying);
-        } else {
-          const lessonTime = momentOfLesson(plan, catalog.pages);
-          play(player, document, lessonTime ?? opensAt(document));
-        }
+    const end = () => setProgress(undefined);
+    signal.addEventListener("abort", end);
+    const job = {
+      run: runOf(plan),
+      source: sourceOf(plan),
+      wantsDocument: true,
+      wantsVariables: true,
+    } as const;
+    const outcome = await simulate(runner, job, signal, {
+      progressed: setProgress,
+    }).finally(() => signal.aborted || end());
+    const { plan: last, series = 0 } = before.current ?? {};
+    const { document } = outcome;
+    // If only the manual faults changed, playback continues from the same time.
+    const isContinuation = last?.run === plan.run && last.edits === plan.edits;
+    const time = next.current;
+    next.current = undefined;
+    if (document) {
+      if (time !== undefined) play(player, document, time, true);
+      else if (isContinuation) {
+        play(player, document, player.time, !player.isPlaying);
+      } else {
+        const lessonTime = momentOfLesson(plan, catalog.pages);
+        play(player, document, lessonTime ?? opensAt(document));
       }
-      show({ plan, outcome, series: isContinuation ? series : series + 1 });
-    } catch (error) {
-      if (error instanceof JobCancelled) return;
-      const failure = error instanceof JobFailed
-        ? error.failure
-        : { message: messageOf(error) };
-      show({ plan, outcome: old, failure, series });
     }
-    setProgress(undefined);
-  }, [runner, player, sourceOf, show, catalog]);
-  // Rerun when the plan changes, but not when only its view changes.
-  const isFirst = useRef(true);
-  const isSeen = plan?.view !== "simulate";
-  useEffect(() => {
-    if (plan === undefined || !isSeen) return;
-    const timer = setTimeout(
-      () => perform(plan),
-      isFirst.current ? 0 : DEBOUNCE,
-    );
-    isFirst.current = false;
-    return () => clearTimeout(timer);
-  }, [plan?.run, plan?.steps, plan?.edits, isSeen, saved, perform]);
+    before.current = { plan, series: isContinuation ? series : series + 1 };
+    return { ...before.current, outcome };
+  };
+  const wanted = plan?.view === "simulate" ? undefined : plan;
+  const { value, failure, isCurrent, repeat } = useResult(
+    wanted && resultKey(runOf(wanted), sourceOf(wanted)),
+    (signal) => perform(wanted!, signal),
+    // Opening the same run again restarts its playback.
+    { delay: before.current ? DEBOUNCE : 0, repeatOn: [wanted?.run] },
+  );
+  const shown: Shown | undefined = value
+    ? { ...value, ...isCurrent && { plan: wanted }, isCurrent }
+    : plan && failure && { plan, series: 0, failure, isCurrent };
 
   const change = useCallback((how: (plan: Plan) => Plan) => {
     setErrorMessage("");
@@ -233,16 +219,14 @@ export function useLab(catalog: Catalog): Lab {
       player.seek(at);
       change((plan) => withStep(plan, { ...action, at }));
     }, [player, change]),
-    openFound: useCallback((run, explanation) => {
-      change((plan) => ({
-        ...planFor(plan, run),
-        view: "story",
-        lesson: undefined,
-        explanation,
-      }));
-    }, [change]),
-    rerun: useCallback(() => {
-      if (last.current) perform(last.current);
-    }, [perform]),
+    openFound(run, explanation) {
+      if (plan === undefined) return;
+      const found = withView(planFor(plan, run), "story");
+      visit({
+        screen: "plan",
+        plan: { ...found, lesson: undefined, explanation },
+      });
+    },
+    rerun: repeat,
   };
 }

@@ -6,7 +6,7 @@
  * @module
  */
 import { messageOf } from "@glomers/maelstrom/basics";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { checkFaultScript, type SimulatedRun } from "@glomers/cluster/options";
 import {
   type FailingRun,
   type SeedJob,
@@ -105,7 +105,8 @@ export class FailureSearch {
       }
     };
     try {
-      if (options.isFuzzing) {
+      checkFaultScript(options.run);
+      if (options.kind === "fuzz") {
         await fuzz(search, runs, () => this.#notify());
       } else {
         await Promise.all(Array.from({ length: runs.size }, lane));

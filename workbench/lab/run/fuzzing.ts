@@ -4,38 +4,14 @@
  * @module
  */
 import {
-  defaultSearchSpace,
   fuzz as fuzzSpace,
   isFailure,
-  type SearchSpace,
+  parseSearchSpace,
 } from "@glomers/search/fuzz";
-import {
-  defaultsOf,
-  rowsWithRole,
-  type SimulatedRun,
-} from "@glomers/cluster/options";
 import { type SeedRunner } from "@glomers/search";
+import { fuzzArguments } from "./commands.ts";
 import { runOf } from "./plan.ts";
 import { type Search } from "./search.ts";
-
-/** The largest run, in requests. The page must be able to draw every run. */
-const MAX_REQUESTS = 512;
-
-function searchSpaceOf(run: SimulatedRun): SearchSpace {
-  const base: SimulatedRun = {
-    ...run,
-    ...defaultsOf(rowsWithRole("replay", "script")),
-    // These requirements are tied to the faults of the original settings.
-    recoversWithinSeconds: undefined,
-    availability: run.availability === "total" ? "total" : undefined,
-  };
-  // A lesson's program may be written for one cluster size or topology.
-  return {
-    ...defaultSearchSpace(base, Object.keys(run.own)),
-    fixed: ["nodeIds"],
-    maxRequests: MAX_REQUESTS,
-  };
-}
 
 /**
  * Adds runs to a search until one fails or the search is stopped or full.
@@ -50,7 +26,7 @@ export async function fuzz(
   const mayStart = (number: number) => !search.isOver && number <= search.count;
   for await (
     const { job, verdict } of fuzzSpace(
-      searchSpaceOf(search.run),
+      parseSearchSpace(fuzzArguments(search.run)),
       runner,
       mayStart,
     )

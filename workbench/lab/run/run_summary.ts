@@ -43,8 +43,15 @@ export const spanOf = (run: RunDocument): string =>
     : "In the whole run";
 
 /** Describes the load, such as `5 nodes, 10 requests per second`. */
-export const describeLoad = ({ nodeIds, rate }: SimulatedRun): string =>
-  `${counted(nodeIds.length, "node")}, ${counted(rate, "request")} per second`;
+export function describeLoad(
+  { nodeIds, rate, capacity }: SimulatedRun,
+): string {
+  const limit = capacity === undefined
+    ? ""
+    : `, a capacity of ${counted(capacity, "message")} per second`;
+  const nodes = counted(nodeIds.length, "node");
+  return `${nodes}, ${counted(rate, "request")} per second${limit}`;
+}
 
 /** Describes the latency, such as `20 ms latency`. */
 export const describeLatency = (

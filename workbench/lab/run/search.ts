@@ -7,22 +7,39 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Verdict } from "@glomers/search";
 import { plain } from "@glomers/checkers/findings";
 
+/**
+ * The kinds of search. `all` tries every seed, and `first` starts no run after
+ * an invalid one. With `fuzz`, the fuzzer chooses the settings and faults of each
+ * run, and stops at the first failure.
+ */
+export const SEARCH_KINDS = ["all", "first", "fuzz"] as const;
+
+/** The way in which a search repeats a run. */
+export interface SearchMode {
+  /** The number of seeds. */
+  readonly count: number;
+  readonly kind: typeof SEARCH_KINDS[number];
+}
+
 /** The settings of a search. */
-export interface SearchOptions {
+export interface SearchOptions extends SearchMode {
   /**
    * The base run. The search derives its seeds by appending a number to this
    * run's seed.
    */
   readonly run: SimulatedRun;
-  /** The number of seeds. */
-  readonly count: number;
-  /** Whether to stop starting new runs once a run has been found invalid. */
-  readonly stopsAtFirst: boolean;
-  /**
-   * Whether the fuzzer chooses the settings and faults of each run. Such a
-   * search always stops at the first failure. @default false
-   */
-  readonly isFuzzing?: boolean;
+}
+
+/** The largest number of runs, each of which is drawn as a square in a grid. */
+export const MAX_RUNS = 10_000;
+
+/** @throws {RangeError} if the text is not a number of runs that the lab can draw */
+export function parseCount(text: string): number {
+  const count = Number(text);
+  if (Number.isInteger(count) && count >= 1 && count <= MAX_RUNS) return count;
+  throw new RangeError(
+    `the number of runs must be an integer from 1 to ${MAX_RUNS}, got "${text}"`,
+  );
 }
 
 /**
@@ -54,7 +71,7 @@ export class Search {
   readonly #fuzzedRuns: SimulatedRun[] = [];
   #next = 0;
 
-  constructor(private readonly options: SearchOptions) {
+  constructor(readonly options: SearchOptions) {
     const { run, count } = options;
     this.run = run;
     this.count = count;
@@ -76,7 +93,7 @@ export class Search {
 
   /** Returns the index of a run, if it belongs to this search. */
   indexOf(run: SimulatedRun): number | undefined {
-    if (this.options.isFuzzing) {
+    if (this.options.kind === "fuzz") {
       const at = this.#fuzzedRuns.findIndex((other) =>
         other.seed === run.seed && isSameRun(other, run)
       );
@@ -94,7 +111,7 @@ export class Search {
    * search should stop.
    */
   begin(): number | undefined {
-    const hasEnough = this.options.stopsAtFirst && this.invalid > 0;
+    const hasEnough = this.options.kind === "first" && this.invalid > 0;
     if (this.isOver || hasEnough || this.#next >= this.count) return undefined;
     this.running.add(this.#next);
     return this.#next++;

@@ -6,86 +6,106 @@
  */
 import { median, type Validity } from "@glomers/checkers/history";
 import { type Measured } from "@glomers/store/document";
-import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
-import { type Verdict } from "@glomers/search";
+import {
+  checkFaultScript,
+  type SimulatedRun,
+  withFlag,
+} from "@glomers/cluster/options";
+import { type SeedJob, type Verdict } from "@glomers/search";
+import { type Axis, parseAxis, refuseAxis } from "@glomers/search/sweep";
 
-/** A setting that can be swept. */
-export interface SweepSetting {
+/** A sweep that the user has asked for. */
+export interface SweepRequest {
+  /** The name of the flag, without dashes. */
   readonly name: string;
-  /** The default values, separated by commas. */
+  /** The values, separated by commas. */
   readonly values: string;
-  /**
-   * The command-line option that a program must support for this setting to
-   * apply, such as `max-wait`.
-   */
-  readonly option?: string;
-  turn(run: SimulatedRun, value: number): SimulatedRun;
 }
 
-/**
- * Returns the settings for `count` nodes, keeping the number of clients per
- * node.
- */
-export function withNodes(
-  { nodeIds, concurrency }: SimulatedRun,
-  count: number,
-): Pick<SimulatedRun, "nodeIds" | "concurrency"> {
-  const each = Math.max(1, Math.round(concurrency / nodeIds.length));
-  return { nodeIds: numberedNodeIds(count), concurrency: each * count };
+/** A setting that can be swept, with its default values. */
+export interface SweepSetting extends SweepRequest {
+  readonly label: string;
+  /** Whether the flag is an argument of the program, and not of the run. */
+  readonly isArgument?: true;
 }
-
-/** Creates a setting that is passed to the program as an argument. */
-const argument = (flag: string, values: string): SweepSetting => ({
-  name: `the program's ${flag}`,
-  values,
-  option: flag.slice("--".length),
-  turn(run, value) {
-    const at = run.args.indexOf(flag);
-    const others = at < 0
-      ? run.args
-      : [...run.args.slice(0, at), ...run.args.slice(at + 2)];
-    return { ...run, args: [...others, flag, `${value}`] };
-  },
-});
 
 export const sweepSettings: readonly SweepSetting[] = [
-  argument("--max-wait", "0, 115, 200, 300, 500, 800, 1300"),
   {
-    name: "latency (ms)",
+    name: "max-wait",
+    label: "the program's --max-wait",
+    values: "0, 115, 200, 300, 500, 800, 1300",
+    isArgument: true,
+  },
+  {
+    name: "latency",
+    label: "latency (ms)",
     values: "0, 20, 50, 100, 200, 400",
-    turn: (run, latencyMs) => ({ ...run, latencyMs }),
   },
   {
-    name: "requests per second",
+    name: "rate",
+    label: "requests per second",
     values: "1, 5, 10, 50, 100, 200",
-    turn: (run, rate) => ({ ...run, rate }),
   },
+  { name: "node-count", label: "nodes", values: "1, 3, 5, 9, 15, 25" },
   {
-    name: "nodes",
-    values: "1, 3, 5, 9, 15, 25",
-    turn: (run, count) => ({ ...run, ...withNodes(run, count) }),
-  },
-  {
-    name: "message loss (%)",
-    values: "0, 1, 5, 10, 20",
-    turn: (run, percent) => ({ ...run, pLoss: percent / 100 }),
+    name: "p-loss",
+    label: "probability of message loss",
+    values: "0, 0.01, 0.05, 0.1, 0.2",
   },
 ];
 
 /**
- * Returns the settings that can be swept for a program. A setting that requires
- * a command-line option is included only if the program's source mentions that
- * option.
+ * Returns the settings that can be swept for a program. An argument is included
+ * only if the program's source mentions it.
  */
 export const sweepSettingsFor = (text: string): SweepSetting[] =>
-  sweepSettings.filter(({ option = "" }) => text.includes(option));
+  sweepSettings.filter(({ name, isArgument }) =>
+    !isArgument || text.includes(name)
+  );
+
+/** @throws {UsageError} if the lab cannot sweep the flag */
+export const settingOf = ({ name }: SweepRequest): SweepSetting =>
+  sweepSettings.find((setting) => setting.name === name) ??
+    refuseAxis(name, "only the command line can sweep this setting");
+
+/** @throws {UsageError} if `--vary` refuses the values */
+export const axisOf = ({ name, values }: SweepRequest): Axis =>
+  parseAxis(`${name}=${values}`);
+
+/** Returns the arguments without a flag and the value that follows it. */
+export function withoutFlag(words: readonly string[], name: string): string[] {
+  const at = words.indexOf(`--${name}`);
+  return at < 0 ? [...words] : words.toSpliced(at, 2);
+}
+
+/**
+ * Returns a run with one value of a setting.
+ *
+ * @throws {UsageError} if the command line refuses the value
+ */
+export function withValue(
+  run: SimulatedRun,
+  { name, isArgument }: SweepSetting,
+  value: string,
+): SimulatedRun {
+  const { faultScript, args } = run;
+  // A browser cannot read the file of the fault script.
+  const changed = isArgument
+    ? { ...run, args: [...withoutFlag(args, name), `--${name}`, value] }
+    : {
+      ...withFlag({ ...run, faultScript: undefined }, name, value),
+      faultScript,
+    };
+  checkFaultScript(changed);
+  return changed;
+}
 
 /**
  * The results for one value of the swept setting. Each measurement is the
  * median over several seeds.
  */
 export interface SweepPoint {
-  readonly value: number;
+  readonly value: string;
   /**
    * The combined verdict, which is invalid if the run with any of the seeds was
    * invalid.
@@ -104,42 +124,32 @@ export interface SweepPoint {
 }
 
 /** The number of seeds to try for each value of the swept setting. */
-const SEEDS = 3;
-
-/**
- * Parses a comma-separated list. Throws a `RangeError` unless every item is a
- * non-negative number.
- */
-export function valuesIn(text: string): number[] {
-  return text.split(",").map((item) => {
-    const value = Number(item);
-    if (item.trim() !== "" && value >= 0 && value < Infinity) return value;
-    throw new RangeError(
-      `"${item}" is not a non-negative number. Enter non-negative numbers separated by commas, such as 0, 50, 100.`,
-    );
-  });
-}
+export const SEEDS = 3;
 
 /**
  * Runs the sweep and yields a point for each value, in order.
  *
  * @param measure performs one run
+ * @throws {UsageError} before any run, if a value is refused
  */
 export async function* sweep(
   run: SimulatedRun,
-  setting: SweepSetting,
-  values: string,
-  measure: (run: SimulatedRun) => Promise<{
+  request: SweepRequest,
+  measure: (job: SeedJob) => Promise<{
     readonly verdict: Verdict;
     readonly measured?: Measured;
   }>,
 ): AsyncGenerator<SweepPoint> {
-  const batches = valuesIn(values).map((value) => ({
-    value,
-    runs: Array.from({ length: SEEDS }, (_, i) => {
-      const turned = setting.turn(run, value);
-      return measure({ ...turned, seed: `${run.seed}/sweep/${i + 1}` });
-    }),
+  const setting = settingOf(request);
+  const { values } = axisOf(request);
+  const bases = values.map((value) => withValue(run, setting, value));
+  const batches = bases.map((base, at) => ({
+    value: values[at],
+    runs: Array.from({ length: SEEDS }, (_, i) =>
+      measure({
+        run: { ...base, seed: `${base.seed}/${i + 1}` },
+        want: "figures",
+      })),
   }));
   for (const { runs } of batches) {
     for (const pending of runs) pending.catch(() => {});

@@ -27,16 +27,13 @@ import {
   verdictAttributes,
 } from "@glomers/viewer/text";
 import { type RunDocument } from "@glomers/analysis";
-import { type FaultStep } from "@glomers/cluster/faults";
 import {
   availableActions,
-  describeFaultStep,
   type FaultAction,
   menuOf,
   type Offer,
 } from "../../run/fault_actions.ts";
 import { type Plan, runOf } from "../../run/plan.ts";
-import { injectedFaults } from "../../run/routes.ts";
 import {
   describeFaultSettings,
   describeLatency,
@@ -45,45 +42,56 @@ import {
   missingFaultsNote,
   spanOf,
 } from "../../run/run_summary.ts";
+import { nextSeed } from "./controls.tsx";
+import { InjectedFaults } from "./injected_faults.tsx";
 import { Menu } from "./menu.tsx";
 
 interface Props {
+  /** The settings, program edits and injected faults that produced the result. */
   readonly plan: Plan;
-  readonly run: RunDocument;
+  /** The run, unless the plan cannot run. */
+  readonly run: RunDocument | undefined;
+  /** The reason that the plan cannot run. */
+  readonly failure: string | undefined;
   readonly player: Player;
   /**
-   * Whether `run` is the previous run, which stays on screen while the next run
-   * is being simulated.
+   * Whether the result is the previous one, which stays on screen while the next
+   * run is being simulated.
    */
-  readonly isOld?: boolean;
-  /**
-   * The reason that `plan` (the settings, program edits and injected faults)
-   * cannot run. If this is set, `run` is the previous run.
-   */
-  readonly failure?: string;
-  /** Injects a fault. If absent, the panel is read-only. */
-  readonly act?: (action: FaultAction) => void;
-  readonly takeBack?: (step: FaultStep) => void;
+  readonly isOld: boolean;
+  /** Injects a fault. */
+  readonly act: (action: FaultAction) => void;
+  readonly change: (how: (plan: Plan) => Plan) => void;
   readonly openSettings: () => void;
-  /** Reruns the plan with the next seed. */
-  readonly nextSeed: () => void;
   /** Opens the run's report. */
-  readonly explain?: () => void;
+  readonly explain: () => void;
 }
 
 export function Cluster(props: Props) {
-  const {
-    plan,
-    run,
-    player,
-    act,
-    takeBack,
-    openSettings,
-    nextSeed,
-    explain,
-    failure,
-    isOld = false,
-  } = props;
+  const { plan, run, failure, player, isOld, change, explain } = props;
+  const shape = useMemo(() => run && shapeOf(run), [run]);
+  return (
+    <section
+      class={`cluster ${isOld ? "old" : shape?.mood ?? ""}`}
+      aria-label="The cluster"
+    >
+      <div class="run-summary" aria-busy={isOld}>
+        {run
+          ? <Verdict plan={plan} run={run} explain={explain} />
+          : <p class="failure" role="alert">{failure}</p>}
+      </div>
+      {run && shape && <Playback {...props} run={run} shape={shape} />}
+      <InjectedFaults plan={plan} change={change} player={player} />
+      <Caption {...props} />
+    </section>
+  );
+}
+
+/** Renders the picture of a run, its fault menu and its timeline. */
+function Playback({ run, shape, player, act }: Pick<Props, "player" | "act"> & {
+  readonly run: RunDocument;
+  readonly shape: ReturnType<typeof shapeOf>;
+}) {
   const [offered, offer] = useState<
     {
       readonly offers: readonly Offer[];
@@ -91,17 +99,11 @@ export function Cluster(props: Props) {
       readonly y: number;
     }
   >();
-  const injected = injectedFaults(plan);
-  const tokens = useMemo(() => tokensOf(run), [run]);
-  const shape = useMemo(() => shapeOf(run), [run]);
-  // If the program cannot run, do not color the panel according to the previous
-  // run's verdict.
-  const mood = failure === undefined ? shape.mood : undefined;
   const moments = useMemo(() => momentsOf(run), [run]);
   const describeAction = useCallback(
     (target: RingTarget) =>
-      act && availableActions(run, player.time, target)[0]?.label,
-    [run, player, act],
+      availableActions(run, player.time, target)[0]?.label,
+    [run, player],
   );
   useEffect(() => offer(undefined), [run]);
   const steps = useCallback(
@@ -109,43 +111,7 @@ export function Cluster(props: Props) {
     [moments],
   );
   return (
-    <section
-      class={`cluster ${isOld ? "old" : mood ?? ""}`}
-      aria-label="The cluster"
-    >
-      <div class="run-summary" aria-busy={isOld}>
-        {failure === undefined
-          ? <Verdict plan={plan} run={run} explain={explain} />
-          : <p class="failure" role="alert">{failure}</p>}
-        {injected.length > 0 && (
-          <ul class="by-hand" aria-label="Faults you injected">
-            {injected.map((fault) => (
-              <li
-                key={JSON.stringify(fault)}
-                data-fault={fault.do}
-                data-at={fault.at}
-              >
-                You {describeFaultStep(fault)} at{" "}
-                <button
-                  type="button"
-                  onClick={() => player.show(fault.at)}
-                >
-                  {(fault.at / 1000).toFixed(2)} s
-                </button>
-                . {takeBack && (
-                  <button
-                    type="button"
-                    class="link"
-                    onClick={() => takeBack(fault)}
-                  >
-                    Undo
-                  </button>
-                )}
-              </li>
-            ))}
-          </ul>
-        )}
-      </div>
+    <>
       <Picture
         run={run}
         player={player}
@@ -153,15 +119,13 @@ export function Cluster(props: Props) {
         label={`${run.nodes.length} nodes and the messages between them.`}
         act={(target) => {
           const [first] = availableActions(run, player.time, target);
-          if (first) {
-            act?.(first.action);
-          }
+          if (first) act(first.action);
         }}
         menu={(target, at) =>
           offer({ offers: menuOf(run, player.time, target), ...at })}
-        mood={mood}
+        mood={shape.mood}
       />
-      {offered && act && (
+      {offered && (
         <Menu
           {...offered}
           choose={(action) => {
@@ -171,39 +135,50 @@ export function Cluster(props: Props) {
         />
       )}
       <PlaybackControls shape={shape} player={player} step={steps} />
-      <p class="terms">
-        <span>
-          {describeLoad(plan.run)},{" "}
-          <button type="button" class="inline-control" onClick={openSettings}>
-            {describeLatency(plan.run)}
-          </button>,{" "}
-          <button type="button" class="inline-control" onClick={openSettings}>
-            {describeFaultSettings(runOf(plan))}
+    </>
+  );
+}
+
+/** Renders the main settings, each of which can be clicked to change it. */
+function Caption({ plan, run, change, openSettings, explain }: Props) {
+  const tokens = useMemo(() => run && tokensOf(run), [run]);
+  return (
+    <p class="terms">
+      <span>
+        {describeLoad(plan.run)},{" "}
+        <button type="button" class="inline-control" onClick={openSettings}>
+          {describeLatency(plan.run)}
+        </button>,{" "}
+        <button type="button" class="inline-control" onClick={openSettings}>
+          {describeFaultSettings(runOf(plan))}
+        </button>
+      </span>
+      <span>
+        Seed{" "}
+        <button
+          type="button"
+          class="inline-control seed"
+          title="The same seed always produces the same run. Click to try another seed."
+          onClick={() =>
+            change(({ run, ...plan }) => ({
+              ...plan,
+              run: { ...run, seed: nextSeed(run.seed) },
+            }))}
+        >
+          {plan.run.seed}
+        </button>{" "}
+        <span class="means">repeats this run</span>
+        {run && (
+          <button type="button" class="inline-control" onClick={explain}>
+            What happened
           </button>
-        </span>
-        <span>
-          Seed{" "}
-          <button
-            type="button"
-            class="inline-control seed"
-            title="The same seed always produces the same run. Click to try another seed."
-            onClick={nextSeed}
-          >
-            {plan.run.seed}
-          </button>{" "}
-          <span class="means">repeats this run</span>
-          {explain && (
-            <button type="button" class="inline-control" onClick={explain}>
-              What happened
-            </button>
-          )}
-          <button type="button" class="inline-control" onClick={openSettings}>
-            All settings
-          </button>
-        </span>
-        {tokens && <span>{tokens}</span>}
-      </p>
-    </section>
+        )}
+        <button type="button" class="inline-control" onClick={openSettings}>
+          All settings
+        </button>
+      </span>
+      {tokens && <span>{tokens}</span>}
+    </p>
   );
 }
 
@@ -214,7 +189,7 @@ export function Cluster(props: Props) {
 function Verdict({ plan, run, explain }: {
   readonly plan: Plan;
   readonly run: RunDocument;
-  readonly explain?: () => void;
+  readonly explain: () => void;
 }) {
   const headline = useMemo(() => headlineOf(run), [run]);
   const missing = missingFaultsNote(plan.run, run);
@@ -226,7 +201,7 @@ function Verdict({ plan, run, explain }: {
         {...verdictAttributes(run)}
       >
         <small>{spanOf(run)}</small>
-        {run.findings.length > 0 && explain
+        {run.findings.length > 0
           ? (
             <button type="button" title="See how it happened" onClick={explain}>
               <SentenceText text={[headline]} />

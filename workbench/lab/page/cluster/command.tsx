@@ -1,28 +1,28 @@
 /**
- * Shows the shell command that reproduces a run outside the browser. The
- * command produces exactly the same journal (the log of all messages).
+ * Shows the shell command that reproduces a result outside the browser. The
+ * command of a run produces exactly the same journal (the log of all messages).
  *
  * @module
  */
 import { basename, resolve } from "pathe";
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { quoted } from "@glomers/flags";
-import { wordsFor } from "@glomers/cluster/options";
+import { type SimulatedRun, wordsFor } from "@glomers/cluster/options";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { shortHash } from "@glomers/search";
 import { relocateImports } from "../../run/relocate_imports.ts";
 import { type Plan, programOf, runOf, STEPS_FILE } from "../../run/plan.ts";
-import { JobFailed, type ProgramSource } from "../../run/protocol.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
 import { save } from "../download.ts";
-import { JobCancelled, Runner } from "../worker.ts";
+import { useSimulation } from "../use_result.ts";
 
 /**
- * The shell command that starts `simulate`, without any arguments. The server
+ * The shell command that starts glomers, without any arguments. The server
  * supplies it in a meta tag.
  */
-const SIMULATE =
-  document.querySelector<HTMLMetaElement>('meta[name="simulate"]')?.content ??
-    "./run.sh simulate";
+const LAUNCHER =
+  document.querySelector<HTMLMetaElement>('meta[name="launcher"]')?.content ??
+    "./run.sh";
 
 /**
  * How long the settings must stay unchanged before the journal's hash is
@@ -39,43 +39,35 @@ export function Command({ plan, source }: {
   readonly plan: Plan;
   readonly source: ProgramSource;
 }) {
-  const [hashed, setHashed] = useState<{ plan: Plan; hash?: string }>();
-  useEffect(() => {
-    const runner = new Runner();
-    const timer = setTimeout(async () => {
-      try {
-        const job = { run: runOf(plan), source, want: "hash" } as const;
-        const { verdict } = await runner.run(job);
-        setHashed({ plan, hash: shortHash(verdict) });
-      } catch (error) {
-        // The run shown in the cluster panel has the same plan, so any failure
-        // is already reported there.
-        if (error instanceof JobCancelled || error instanceof JobFailed) return;
-        throw error;
-      }
-    }, DEBOUNCE);
-    return () => {
-      clearTimeout(timer);
-      runner.close();
-    };
-  }, [plan, source]);
-  return (
-    <CommandLine
-      plan={plan}
-      hash={hashed?.plan === plan ? hashed.hash : undefined}
-    />
+  const { value, isCurrent } = useSimulation(
+    { run: runOf(plan), source, want: "hash" },
+    DEBOUNCE,
   );
+  const hash = isCurrent && value ? shortHash(value.verdict) : undefined;
+  return <RunCommand plan={plan} hash={hash} />;
 }
 
-/**
- * Renders the command, with buttons to copy it and to download the files that
- * it needs.
- *
- * @param hash the hash of the run's journal, once it is known
- */
-export function CommandLine({ plan, hash }: {
+/** @param hash the hash of the run's journal, once it is known */
+export const RunCommand = ({ plan, hash }: {
   readonly plan: Plan;
   readonly hash: string | undefined;
+}) => (
+  <CommandLine
+    plan={plan}
+    subject="run"
+    wordsOf={(run) => ["simulate", ...wordsFor({ ...run, journalHash: hash })]}
+  />
+);
+
+/**
+ * Renders a command, with buttons to copy it and to download the files that it
+ * needs.
+ */
+export function CommandLine({ plan, subject, wordsOf }: {
+  readonly plan: Plan;
+  readonly subject: "run" | "search" | "sweep";
+  /** Returns the name of the command and its arguments. */
+  readonly wordsOf: (run: SimulatedRun) => readonly string[];
 }) {
   const [copied, setCopied] = useState("");
   const path = programOf(plan.run);
@@ -83,14 +75,13 @@ export function CommandLine({ plan, hash }: {
   // Save an edited program under mine/, so that it does not overwrite the
   // original.
   const programPath = edited === undefined ? path : `mine/${basename(path)}`;
-  const words = wordsFor({
-    ...runOf(plan),
-    program: resolve(programPath),
-    journalHash: hash,
-  });
-  const command = `${SIMULATE} ${quoted(words)}`;
+  const words = wordsOf({ ...runOf(plan), program: resolve(programPath) });
+  const command = `${LAUNCHER} ${quoted(words)}`;
   return (
-    <section class="command" aria-label="The command that repeats this run">
+    <section
+      class="command"
+      aria-label={`The command that repeats this ${subject}`}
+    >
       <h2>On the command line</h2>
       <code>{command}</code>
       <button

@@ -1,9 +1,24 @@
 /**
- * The settings form, which has a field for each flag of `simulate`.
+ * The settings form, which has a field for each flag of a run.
  *
  * @module
  */
 import { type ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { describeFaultKinds } from "@glomers/checkers/run";
+import { faults } from "@glomers/cluster/faults";
+import {
+  concurrencyOf,
+  nodeFlags,
+  OPTION_ROWS,
+  OPTION_TABLE,
+  type OptionGroup,
+  type OptionKey,
+  type OptionRow,
+  parseRun,
+  withFlag,
+  wordsFor,
+} from "@glomers/cluster/options";
 import {
   challenges,
   challengesOf,
@@ -11,229 +26,151 @@ import {
   label,
   workloadSpecs,
 } from "@glomers/cluster/workloads";
-import { camel, type Flag } from "@glomers/flags";
-import { withChallenge, withWorkload } from "../../run/program_defaults.ts";
-import { withNodes } from "../../run/sweep.ts";
-import { latencies, type SimulatedRun } from "@glomers/cluster/options";
-import { faults } from "@glomers/cluster/faults";
-import { Field } from "../field.tsx";
 import { capital } from "@glomers/common";
-import { describeFaultKinds } from "@glomers/checkers/run";
-
-type Change = (change: Partial<SimulatedRun>) => void;
+import { camel, quoted } from "@glomers/flags";
+import { unquoted } from "@glomers/flags/shell";
+import { type Catalog } from "../../run/catalog.ts";
+import { type Plan, programOf } from "../../run/plan.ts";
+import { withChallenge, withWorkload } from "../../run/program_defaults.ts";
+import { Field } from "../field.tsx";
+import { ProgramSelect } from "./program_select.tsx";
+import {
+  FlagSetting,
+  type Form,
+  NumberSetting,
+  Setting,
+} from "./setting_fields.tsx";
 
 interface Props {
-  readonly run: SimulatedRun;
-  /** The program's source code. */
-  readonly text: string;
-  readonly change: Change;
-  /** Replaces all the settings. */
-  readonly replace: (run: SimulatedRun) => void;
+  readonly programs: Catalog["programs"];
+  readonly plan: Plan;
+  readonly change: (how: (plan: Plan) => Plan) => void;
 }
 
-export function Controls({ run, text, change, replace }: Props) {
-  const { own, nemesis } = run;
-  const [variant] = challengesOf(run);
-  const challenge = challenges.find(({ id }) => id === variant);
-  const flags = Object.entries(knownWorkload(run.workload)?.flags ?? {});
+/** The options that have a slider, with its label and its range. */
+const SLIDERS: Partial<
+  Record<
+    OptionKey,
+    Pick<Parameters<typeof NumberSetting>[0], "label" | "slider" | "isPercent">
+  >
+> = {
+  timeLimitSeconds: { label: "Duration (s)", slider: [1, 60, 1] },
+  rate: { label: "Requests per second", slider: [0, 200, 1] },
+  latencyMs: { label: "Latency (ms)", slider: [0, 500, 1] },
+  pLoss: { label: "Message loss (%)", slider: [0, 50, 1], isPercent: true },
+  pDuplicate: { label: "Duplication (%)", slider: [0, 50, 1], isPercent: true },
+  nemesisIntervalSeconds: {
+    label: "Fault interval (s)",
+    slider: [0.25, 30, 0.25],
+  },
+  clockSkewMs: { label: "Clock skew (ms)", slider: [0, 2000, 50] },
+};
+
+/** The labels of the other options that are listed even if they are not set. */
+const LABELS: Partial<Record<OptionKey, string>> = {
+  latencyDist: "Latency distribution",
+  availability: "Availability (0 to 1, or total)",
+  capacity: "Capacity (messages per second)",
+};
+
+/** The options that the form or the screen presents in another way. */
+const SPECIAL: readonly OptionKey[] = [
+  "nemesis",
+  "seed",
+  "faultScript",
+  "journalHash",
+];
+
+export function Controls(props: Props) {
+  const { plan: { run }, change } = props;
+  const [showsAll, setShowsAll] = useState(false);
+  const form: Form = {
+    run,
+    change: (run) => change((plan) => ({ ...plan, run })),
+  };
+  const isListed = ({ key, flag }: OptionRow) =>
+    showsAll || key in SLIDERS || key in LABELS ||
+    (run[key] ?? flag.default) !== flag.default;
+  const optionsOf = (group: OptionGroup) =>
+    OPTION_ROWS.filter((row) =>
+      row.group === group && !SPECIAL.includes(row.key) && isListed(row)
+    ).map((row) => <OptionSetting key={row.key} form={form} row={row} />);
+  const workloadFlags = knownWorkload(run.workload)?.flags ?? {};
+  const rare = [...optionsOf("Disks"), ...optionsOf("Shrinking and replay")];
   return (
     <form class="controls" onSubmit={(event) => event.preventDefault()}>
-      <Group title="Cluster">
+      <Group title="Workload and program">
+        <ChallengeSetting {...props} />
+        <WorkloadSetting form={form} />
         <div class="field">
-          <label class="label" for="challenge">Challenge</label>
-          <select
-            id="challenge"
-            value={challenge?.id ?? ""}
-            onChange={({ currentTarget: { value } }) => {
-              const found = challenges.find(({ id }) => id === value);
-              if (found !== undefined) replace(withChallenge(run, found, text));
-            }}
-          >
-            <option value="">
-              {challenge === undefined ? "choose a challenge" : ""}
-            </option>
-            {challenges.map((entry) => (
-              <option key={entry.id} value={entry.id}>
-                {label(entry)} {entry.title}
-              </option>
-            ))}
-          </select>
+          <span class="label">Program</span>
+          <ProgramSelect {...props} />
         </div>
-        <Choice
-          name="workload"
-          label="Workload"
-          value={run.workload}
-          all={Object.keys(workloadSpecs)}
-          choose={(name) => change(withWorkload(run, name))}
-        />
+        <ArgumentsSetting form={form} />
+        {optionsOf("Workload and node")}
+        {Object.entries(workloadFlags).map(([name, flag]) => (
+          <FlagSetting
+            key={name}
+            form={form}
+            name={name}
+            flag={flag}
+            value={run.own[camel(name)]}
+          />
+        ))}
+      </Group>
+      <Group title="Cluster">
         <NumberSetting
+          form={form}
           name="node-count"
           label="Nodes"
           value={run.nodeIds.length}
-          min={1}
-          max={25}
-          step={1}
-          turn={(count) => change(withNodes(run, count))}
+          slider={[1, 25, 1]}
         />
-        <NumberSetting
-          name="rate"
-          label="Requests per second"
-          value={run.rate}
-          min={0}
-          max={200}
-          step={1}
-          most={5000}
-          turn={(rate) => change({ rate })}
+        <FlagSetting
+          form={form}
+          name="concurrency"
+          label="Clients (2n is two per node)"
+          flag={nodeFlags.concurrency}
+          value={concurrencyOf(run)}
         />
-        <NumberSetting
-          name="time-limit"
-          label="Duration (s)"
-          value={run.timeLimitSeconds}
-          min={1}
-          max={60}
-          step={1}
-          most={600}
-          turn={(timeLimitSeconds) => change({ timeLimitSeconds })}
-        />
+        {optionsOf("Cluster and load")}
       </Group>
-      <Group title="Network">
-        <NumberSetting
-          name="latency"
-          label="Latency (ms)"
-          value={run.latencyMs}
-          min={0}
-          max={500}
-          step={1}
-          most={10_000}
-          turn={(latencyMs) => change({ latencyMs })}
-        />
-        <Choice
-          name="latency-dist"
-          label="Latency distribution"
-          value={run.latencyDist}
-          all={latencies.names}
-          choose={(latencyDist) => change({ latencyDist })}
-        />
-        <NumberSetting
-          name="p-loss"
-          label="Message loss (%)"
-          value={percent(run.pLoss)}
-          min={0}
-          max={50}
-          step={1}
-          most={100}
-          turn={(p) => change({ pLoss: p / 100 })}
-        />
-        <NumberSetting
-          name="p-duplicate"
-          label="Duplication (%)"
-          value={percent(run.pDuplicate)}
-          min={0}
-          max={50}
-          step={1}
-          most={100}
-          turn={(p) => change({ pDuplicate: p / 100 })}
-        />
-      </Group>
+      <Group title="Network">{optionsOf("Network")}</Group>
       <Group title="Faults">
         {faults.map((kind) => (
-          <div key={kind} class="field" data-flag="nemesis">
-            <label class="label" for={`nemesis-${kind}`}>
-              {capital(describeFaultKinds([kind]))}
-            </label>
-            <input
-              id={`nemesis-${kind}`}
-              type="checkbox"
-              checked={nemesis.includes(kind)}
-              onChange={({ currentTarget: { checked } }) =>
-                change({
-                  nemesis: faults.filter((other) =>
-                    other === kind ? checked : nemesis.includes(other)
-                  ),
-                })}
-            />
-          </div>
+          <FaultSetting key={kind} form={form} kind={kind} />
         ))}
-        <NumberSetting
-          name="nemesis-interval"
-          label="Fault interval (s)"
-          value={run.nemesisIntervalSeconds}
-          min={0.25}
-          max={30}
-          step={0.25}
-          most={600}
-          turn={(nemesisIntervalSeconds) => change({ nemesisIntervalSeconds })}
-        />
-        <NumberSetting
-          name="clock-skew"
-          label="Clock skew (ms)"
-          value={run.clockSkewMs}
-          min={0}
-          max={2000}
-          step={50}
-          most={1e6}
-          turn={(clockSkewMs) => change({ clockSkewMs })}
-        />
+        {optionsOf("Faults")}
       </Group>
-      <Group title="Requirements">
-        <div class="field" data-flag="availability">
-          <label class="label" for="availability">Requests may fail</label>
-          <select
-            id="availability"
-            value={run.availability === "total" ? "total" : ""}
-            onChange={({ currentTarget: { value } }) =>
-              change({ availability: value === "total" ? value : undefined })}
-          >
-            <option value="">yes</option>
-            <option value="total">no, all must succeed</option>
-          </select>
-        </div>
-        {flags.map(([name, flag]) => (
-          <WorkloadFlag
-            key={name}
-            name={name}
-            flag={flag}
-            value={own[camel(name)]}
-            set={(value) => change({ own: { ...own, [camel(name)]: value } })}
-          />
-        ))}
-      </Group>
-      <Group title="Program options">
-        <div class="field">
-          <label class="label" for="arguments">Arguments</label>
-          <Field
-            id="arguments"
-            type="text"
-            placeholder="e.g. --max-wait 500"
-            value={run.args.join(" ")}
-            take={({ value }) =>
-              change({
-                args: value.split(/\s+/).filter((word) => word !== ""),
-              })}
-          />
-        </div>
-      </Group>
+      <Group title="Requirements">{optionsOf("Checks")}</Group>
+      {rare.length > 0 && <Group title="Disks and replay">{rare}</Group>}
       <Group title="Randomness">
-        <div class="field" data-flag="seed">
-          <label class="label" for="seed">Seed</label>
-          <span class="row">
-            <Field
-              id="seed"
-              type="text"
-              value={run.seed}
-              take={({ value }) => change({ seed: value })}
-            />
-            <button
-              type="button"
-              class="link"
-              title="Run the same settings with another seed"
-              onClick={() => change({ seed: nextSeed(run.seed) })}
-            >
-              Next seed
-            </button>
-          </span>
-        </div>
+        <FlagSetting
+          form={form}
+          name="seed"
+          flag={OPTION_TABLE.seed.flag}
+          value={run.seed}
+        />
       </Group>
+      <p class="acts">
+        <button
+          type="button"
+          class="link"
+          title="Run the same settings with another seed"
+          onClick={() =>
+            form.change({ ...run, seed: nextSeed(run.seed) })}
+        >
+          Next seed
+        </button>
+        <label>
+          <input
+            type="checkbox"
+            checked={showsAll}
+            onChange={({ currentTarget: { checked } }) => setShowsAll(checked)}
+          />{" "}
+          List unused settings too
+        </label>
+      </p>
     </form>
   );
 }
@@ -243,10 +180,6 @@ export function nextSeed(seed: string): string {
   const [, base, n] = /^(.*)\/(\d+)$/.exec(seed) ?? [];
   return base === undefined ? `${seed}/1` : `${base}/${Number(n) + 1}`;
 }
-
-const capitalize = (text: string) => text[0].toUpperCase() + text.slice(1);
-
-const percent = (share: number) => Math.round(share * 10_000) / 100;
 
 function Group({ title, children }: {
   readonly title: string;
@@ -260,132 +193,126 @@ function Group({ title, children }: {
   );
 }
 
-/** Renders a numeric setting as a slider and an input field. */
-function NumberSetting(
-  { name, label, value, min, max, most = max, step, turn }: {
-    /** The name of the flag. */
-    readonly name: string;
-    readonly label: string;
-    readonly value: number;
-    readonly min: number;
-    /** The maximum of the slider. */
-    readonly max: number;
-    /** The maximum of the input field. Defaults to `max`. */
-    readonly most?: number;
-    readonly step: number;
-    readonly turn: (value: number) => void;
-  },
-) {
-  const set = (text: string) => {
-    const number = Number(text);
-    if (text !== "" && number >= min && number <= most) turn(number);
-  };
-  return (
-    <div class="field" data-flag={name}>
-      <label class="label" for={name}>{label}</label>
-      <span class="row">
-        <input
-          type="range"
-          aria-label={label}
-          min={min}
-          max={max}
-          step={step}
-          value={Math.min(value, max)}
-          onInput={({ currentTarget: { value } }) => set(value)}
-        />
-        <Field
-          id={name}
-          type="number"
-          min={min}
-          max={most}
-          step="any"
-          value={value}
-          take={({ value }) => set(value)}
-        />
-      </span>
-    </div>
-  );
+function OptionSetting({ form, row: { key, name, flag } }: {
+  readonly form: Form;
+  readonly row: OptionRow;
+}) {
+  const [slider, value] = [SLIDERS[key], form.run[key]];
+  return slider
+    ? (
+      <NumberSetting
+        form={form}
+        name={name}
+        value={Number(value)}
+        {...slider}
+      />
+    )
+    : (
+      <FlagSetting
+        form={form}
+        name={name}
+        label={LABELS[key]}
+        flag={flag}
+        value={value}
+      />
+    );
 }
 
-function Choice({ name, label, value, all, choose }: {
-  readonly name: string;
-  readonly label: string;
-  readonly value: string;
-  readonly all: readonly string[];
-  readonly choose: (value: string) => void;
-}) {
+/** Renders the list of challenges, each of which replaces all the settings. */
+function ChallengeSetting({ programs, plan: { run, edits }, change }: Props) {
+  const [variant] = challengesOf(run);
+  const challenge = challenges.find(({ id }) => id === variant);
+  const text = edits[programOf(run)] ?? programs[programOf(run)] ?? "";
   return (
-    <div class="field" data-flag={name}>
-      <label class="label" for={name}>{label}</label>
+    <div class="field">
+      <label class="label" for="challenge">Challenge</label>
       <select
-        id={name}
-        value={value}
-        onChange={({ currentTarget: { value } }) => choose(value)}
+        id="challenge"
+        value={challenge?.id ?? ""}
+        onChange={({ currentTarget: { value } }) => {
+          const found = challenges.find(({ id }) => id === value);
+          if (found === undefined) return;
+          change((plan) => ({
+            ...plan,
+            run: withChallenge(run, found, text),
+            steps: [],
+          }));
+        }}
       >
-        {all.map((choice) => (
-          <option key={choice} value={choice}>{choice}</option>
+        <option value="">
+          {challenge === undefined ? "choose a challenge" : ""}
+        </option>
+        {challenges.map((entry) => (
+          <option key={entry.id} value={entry.id}>
+            {label(entry)} {entry.title}
+          </option>
         ))}
       </select>
     </div>
   );
 }
 
-/**
- * Renders the field for a workload-specific flag. The flag's definition
- * supplies the functions that parse and format its value.
- */
-function WorkloadFlag({ name, flag, value, set }: {
-  readonly name: string;
-  readonly flag: Flag<unknown>;
-  readonly value: unknown;
-  readonly set: (value: unknown) => void;
+const WorkloadSetting = ({ form }: { readonly form: Form }) => (
+  <Setting form={form} name="workload" label="Workload">
+    {(attempt) => (
+      <select
+        id="workload"
+        value={form.run.workload}
+        onChange={({ currentTarget: { value } }) =>
+          attempt(() => withWorkload(form.run, value))}
+      >
+        {Object.keys(workloadSpecs).map((name) => (
+          <option key={name} value={name}>{name}</option>
+        ))}
+      </select>
+    )}
+  </Setting>
+);
+
+const ArgumentsSetting = ({ form }: { readonly form: Form }) => (
+  <Setting form={form} name="arguments" label="Arguments">
+    {(attempt) => (
+      <Field
+        id="arguments"
+        type="text"
+        placeholder="e.g. --max-wait 500"
+        value={quoted(form.run.args)}
+        take={({ value }) =>
+          attempt(() =>
+            parseRun(wordsFor({ ...form.run, args: unquoted(value) }))
+          )}
+      />
+    )}
+  </Setting>
+);
+
+function FaultSetting({ form, kind }: {
+  readonly form: Form;
+  readonly kind: string;
 }) {
-  const help = flag.help.replaceAll("`", "");
-  const read = (input: HTMLInputElement) => {
-    try {
-      set(flag.read(input.value, name, flag.default));
-      input.setCustomValidity("");
-    } catch (error) {
-      input.setCustomValidity(error instanceof Error ? error.message : "");
-      input.reportValidity();
-    }
-  };
-  const names = flag.names ?? [];
+  const { nemesis } = form.run;
+  const withFault = (isOn: boolean) =>
+    withFlag(
+      form.run,
+      "nemesis",
+      faults.filter((other) => other === kind ? isOn : nemesis.includes(other))
+        .join(),
+    );
   return (
-    <div class="field" data-flag={name} title={help}>
-      <label class="label" for={name}>
-        {capitalize(name.replaceAll("-", " "))}
-      </label>
-      {flag.value === undefined
-        ? (
-          <input
-            id={name}
-            type="checkbox"
-            checked={value === true}
-            onChange={({ currentTarget: { checked } }) => set(checked)}
-          />
-        )
-        : names.includes(flag.write(value))
-        ? (
-          <select
-            id={name}
-            value={flag.write(value)}
-            onChange={({ currentTarget: { value } }) =>
-              set(flag.read(value, name, flag.default))}
-          >
-            {names.map((choice) => (
-              <option key={choice} value={choice}>{choice}</option>
-            ))}
-          </select>
-        )
-        : (
-          <Field
-            id={name}
-            type="text"
-            value={flag.write(value)}
-            take={read}
-          />
-        )}
-    </div>
+    <Setting
+      form={form}
+      name={`nemesis-${kind}`}
+      label={capital(describeFaultKinds([kind]))}
+    >
+      {(attempt) => (
+        <input
+          id={`nemesis-${kind}`}
+          type="checkbox"
+          checked={nemesis.includes(kind)}
+          onChange={({ currentTarget: { checked } }) =>
+            attempt(() => withFault(checked))}
+        />
+      )}
+    </Setting>
   );
 }

@@ -1,24 +1,23 @@
 /**
- * The comparison screen, which shows two runs side by side. It can also run a
- * sweep, which repeats a run with different values of one setting.
+ * The comparison screen, which shows two runs side by side, and a sweep.
  *
  * @module
  */
-import { basename } from "pathe";
-import {
-  useCallback,
-  useEffect,
-  useMemo,
-  useRef,
-  useState,
-} from "preact/hooks";
-import { messageOf } from "@glomers/maelstrom/basics";
+import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
 import { Picture, PlaybackControls, type Player } from "@glomers/viewer";
 import { momentsOf, shapeOf, step } from "@glomers/viewer/playback";
 import { type RunDocument } from "@glomers/analysis";
-import { factsOf, verdictOf } from "@glomers/viewer/text";
-import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
-import { type ProgramSource } from "../../run/protocol.ts";
+import { factsOf, verdictAttributes, verdictOf } from "@glomers/viewer/text";
+import { flagsOnlyIn } from "../../run/differences.ts";
+import {
+  isSamePlan,
+  type Plan,
+  programOf,
+  runOf,
+  unedited,
+  withView,
+} from "../../run/plan.ts";
+import { type JobResult } from "../../run/protocol.ts";
 import {
   describeFaultSettings,
   describeLatency,
@@ -26,92 +25,113 @@ import {
   missingFaultsNote,
   spanOf,
 } from "../../run/run_summary.ts";
-import {
-  sweep,
-  type SweepPoint,
-  type SweepSetting,
-  sweepSettingsFor,
-} from "../../run/sweep.ts";
-import { Frontier } from "./frontier.tsx";
-import { JobCancelled, Runner } from "../worker.ts";
-import { WorkerPool } from "../simulate/worker_pool.ts";
-
-interface Side {
-  readonly plan: Plan;
-  readonly run: RunDocument;
-}
+import { Command } from "../cluster/command.tsx";
+import { InjectedFaults } from "../cluster/injected_faults.tsx";
+import { play } from "../cluster/play.ts";
+import { ProgramSelect } from "../cluster/program_select.tsx";
+import { type Lab } from "../use_lab.ts";
+import { type Result, useSimulation } from "../use_result.ts";
+import { SweepPanel } from "./sweep_panel.tsx";
 
 interface Props {
-  /** The right-hand run, which always uses the current settings. */
-  readonly now: Side;
-  readonly player: Player;
-  readonly sourceOf: (plan: Plan) => ProgramSource;
+  readonly lab: Lab;
+  /** The second run, with the first as its baseline. */
+  readonly plan: Plan;
   readonly openSettings: () => void;
   readonly back: () => void;
 }
 
-export function Compare(props: Props) {
-  const { now, player, sourceOf, openSettings, back } = props;
-  const [baseline, setBaseline] = useState(now);
-  const { seed } = now.plan.run;
-  // Rerun the baseline when the seed changes, so that both runs use the same
-  // seed.
+/** Returns the plan of the first run, which always has the seed of the second. */
+function baselineOf(plan: Plan): Plan {
+  const { baseline = withView(plan, "play"), run: { seed } } = plan;
+  return { ...baseline, run: { ...baseline.run, seed } };
+}
+
+export function Compare({ lab, plan, openSettings, back }: Props) {
+  const { player, sourceOf, change, shown } = lab;
+  const changeBaseline = (how: (plan: Plan) => Plan) =>
+    change((plan) => ({ ...plan, baseline: how(baselineOf(plan)) }));
+  const takeAsBaseline = () => changeBaseline(() => withView(plan, "play"));
+  useLayoutEffect(() => {
+    if (plan.baseline === undefined) takeAsBaseline();
+  }, [plan.baseline]);
+  const baseline = baselineOf(plan);
+  const before = useSimulation({
+    run: runOf(baseline),
+    source: sourceOf(baseline),
+    wantsDocument: true,
+  });
+  const after: Result<JobResult> = {
+    value: shown?.outcome,
+    failure: shown?.failure,
+    isCurrent: shown?.isCurrent ?? false,
+  };
+  const runs = [before, after].flatMap(({ value }) => value?.document ?? []);
+  const [longer] = runs.toSorted((a, b) => b.duration - a.duration);
+  // Each new run on the right loads the player, which must cover both runs.
   useEffect(() => {
-    if (baseline.plan.run.seed === seed) return;
-    const plan = { ...baseline.plan, run: { ...baseline.plan.run, seed } };
-    const runner = new Runner();
-    runner.run({
-      run: runOf(plan),
-      source: sourceOf(plan),
-      wantsDocument: true,
-    }).then(
-      ({ document }) => document && setBaseline({ plan, run: document }),
-      (error) => {
-        if (!(error instanceof JobCancelled)) throw error;
-      },
-    );
-    return () => runner.close();
-  }, [baseline, seed, sourceOf]);
-  const longer = baseline.run.duration > now.run.duration
-    ? baseline.run
-    : now.run;
-  const shape = useMemo(() => shapeOf(longer), [longer]);
-  const moments = useMemo(() => momentsOf(longer), [longer]);
-  const isSame = isSamePlan(baseline.plan, now.plan);
+    if (longer) play(player, longer, player.time, !player.isPlaying);
+  }, [longer, after.value]);
+  const isSame = isSamePlan(baseline, plan);
   return (
     <main class="compare">
       <div class="head-line">
         <h1>
-          {isSame ? "Change a setting to compare two runs" : "Before and after"}
+          {isSame ? "Change a program or a setting" : "Before and after"}
         </h1>
         <button type="button" class="do" onClick={openSettings}>
           Change a setting
         </button>
         {!isSame && (
-          <button
-            type="button"
-            class="link"
-            onClick={() => setBaseline(now)}
-          >
-            Use the right-hand run as the baseline
+          <button type="button" class="link" onClick={takeAsBaseline}>
+            Use the second run as the baseline
           </button>
         )}
         <button type="button" class="link" onClick={back}>Done</button>
       </div>
       <div class="sides">
-        {[baseline, now].map((side, i) => (
-          <Half key={i} {...side} player={player} isNow={i === 1} />
+        <Half
+          label="Before"
+          lab={lab}
+          plan={baseline}
+          other={plan}
+          result={before}
+          change={changeBaseline}
+        />
+        <Half
+          label="After"
+          lab={lab}
+          plan={plan}
+          other={baseline}
+          result={after}
+          change={change}
+        />
+      </div>
+      {longer && <Clock run={longer} player={player} />}
+      <div class="commands">
+        {[baseline, plan].map((side, i) => (
+          <Command key={i} plan={side} source={sourceOf(side)} />
         ))}
       </div>
-      <section class="cluster one-clock" aria-label="Time">
-        <PlaybackControls
-          shape={shape}
-          player={player}
-          step={(time, direction) => step(moments, time, direction)}
-        />
-      </section>
-      <Sweep plan={now.plan} sourceOf={sourceOf} />
+      <SweepPanel plan={plan} source={sourceOf(plan)} change={change} />
     </main>
+  );
+}
+
+function Clock({ run, player }: {
+  readonly run: RunDocument;
+  readonly player: Player;
+}) {
+  const shape = useMemo(() => shapeOf(run), [run]);
+  const moments = useMemo(() => momentsOf(run), [run]);
+  return (
+    <section class="cluster one-clock" aria-label="Time">
+      <PlaybackControls
+        shape={shape}
+        player={player}
+        step={(time, direction) => step(moments, time, direction)}
+      />
+    </section>
   );
 }
 
@@ -119,34 +139,68 @@ export function Compare(props: Props) {
  * Renders one of the two clusters. Both use the same player, so their playback
  * is synchronized.
  */
-function Half({ plan, run, player, isNow }: Side & {
-  readonly player: Player;
-  readonly isNow: boolean;
+function Half({ label, lab, plan, other, result, change }: {
+  readonly label: string;
+  readonly lab: Lab;
+  readonly plan: Plan;
+  readonly other: Plan;
+  readonly result: Result<JobResult>;
+  readonly change: Lab["change"];
 }) {
-  const mood = moodOf(run);
-  const missing = missingFaultsNote(plan.run, run);
+  const { programs, player } = lab;
+  // The caption always describes the plan, so an earlier result is not shown.
+  const failure = result.isCurrent ? result.failure : undefined;
+  const run = result.isCurrent ? result.value?.document : undefined;
+  const mood = run && moodOf(run);
+  const missing = run && missingFaultsNote(plan.run, run);
+  const ownFlags = flagsOnlyIn(plan.run, other.run);
   return (
-    <section
-      class={`cluster ${mood ?? ""}`}
-      aria-label={isNow ? "After" : "Before"}
-    >
-      <div class="run-summary">
-        <p>
-          <small>{spanOf(run)}</small>
-          {verdictOf(run)}
-        </p>
-        {missing && <p class="missing">{missing}</p>}
-        {factsOf(run).map(({ text }) => <p key={text}>{text}</p>)}
+    <section class={`cluster ${mood ?? ""}`} aria-label={label}>
+      <p class="side-program">
+        <ProgramSelect programs={programs} plan={plan} change={change} />
+        {Object.hasOwn(plan.edits, programOf(plan.run)) && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => change(unedited)}
+          >
+            Run without my changes
+          </button>
+        )}
+      </p>
+      <div class="run-summary" aria-busy={!result.isCurrent}>
+        {!result.isCurrent && <p class="soft">Running …</p>}
+        {failure && <p class="failure" role="alert">{failure.message}</p>}
+        {run && (
+          <>
+            <p {...verdictAttributes(run)}>
+              <small>{spanOf(run)}</small>
+              {verdictOf(run)}
+            </p>
+            {missing && <p class="missing">{missing}</p>}
+            {factsOf(run).map(({ text }) => <p key={text}>{text}</p>)}
+          </>
+        )}
       </div>
-      <Picture
-        run={run}
-        player={player}
-        mood={mood}
-        label={`${verdictOf(run)}.`}
-      />
+      {run && (
+        <Picture
+          run={run}
+          player={player}
+          mood={mood}
+          label={`${verdictOf(run)}.`}
+        />
+      )}
+      <InjectedFaults plan={plan} change={change} player={player} />
       <p class="terms">
-        {basename(programOf(plan.run))}: {describeLoad(plan.run)},{" "}
-        {describeLatency(plan.run)}, {describeFaultSettings(plan.run)}
+        <span>
+          {describeLoad(plan.run)}, {describeLatency(plan.run)},{" "}
+          {describeFaultSettings(runOf(plan))}
+        </span>
+        {ownFlags.length > 0 && (
+          <span>
+            Only in this run: <code>{ownFlags.join(" ")}</code>
+          </span>
+        )}
       </p>
     </section>
   );
@@ -154,82 +208,3 @@ function Half({ plan, run, player, isNow }: Side & {
 
 const moodOf = ({ valid }: RunDocument) =>
   valid === true ? "good" : valid === false ? "bad" : undefined;
-
-function Sweep({ plan, sourceOf }: {
-  readonly plan: Plan;
-  readonly sourceOf: Props["sourceOf"];
-}) {
-  const { files, main } = sourceOf(plan);
-  const settings = sweepSettingsFor(files[main] ?? "");
-  const [setting, setSetting] = useState<SweepSetting>(settings[0]);
-  const [values, setValues] = useState(settings[0].values);
-  const [points, setPoints] = useState<readonly SweepPoint[]>([]);
-  const [state, setState] = useState("");
-  const pool = useRef<WorkerPool>();
-  useEffect(() => () => pool.current?.close(), []);
-  const run = useCallback(async () => {
-    pool.current?.close();
-    const source = sourceOf(plan);
-    const workers = pool.current = new WorkerPool(source);
-    const found: SweepPoint[] = [];
-    setPoints([]);
-    setState("Running …");
-    try {
-      for await (
-        const point of sweep(
-          runOf(plan),
-          setting,
-          values,
-          (run) => workers.measure({ run }, source),
-        )
-      ) {
-        found.push(point);
-        if (pool.current === workers) setPoints([...found]);
-      }
-      setState("");
-    } catch (error) {
-      if (error instanceof JobCancelled) return;
-      setState(messageOf(error));
-    } finally {
-      workers.close();
-    }
-  }, [plan, setting, values, sourceOf]);
-  return (
-    <section class="sweep" aria-label="Sweep a setting">
-      <h2>Sweep a setting</h2>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          run();
-        }}
-      >
-        <select
-          aria-label="Setting"
-          value={setting.name}
-          onChange={({ currentTarget: { value } }) => {
-            const chosen = settings.find(({ name }) => name === value);
-            if (chosen === undefined) return;
-            setSetting(chosen);
-            setValues(chosen.values);
-            setPoints([]);
-          }}
-        >
-          {settings.map(({ name }) => (
-            <option key={name} value={name}>{name}</option>
-          ))}
-        </select>
-        <input
-          type="text"
-          aria-label="Values to try"
-          value={values}
-          onInput={({ currentTarget: { value } }) => setValues(value)}
-        />
-        <button type="submit" class="do">Run the sweep</button>
-        <span role="status">{state}</span>
-      </form>
-      {points.length > 0 && (
-        <Frontier points={points} run={runOf(plan)} setting={setting.name} />
-      )}
-    </section>
-  );
-}

@@ -4,14 +4,13 @@
  *
  * @module
  */
-import { basename, relative } from "pathe";
 import { useMemo, useRef } from "preact/hooks";
 import { counted } from "@glomers/common";
-import { type Catalog, runnablePaths } from "../../run/catalog.ts";
+import { type Catalog } from "../../run/catalog.ts";
 import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";
 import { type ErrorReport, type LogLine } from "../../run/protocol.ts";
-import { withProgram } from "../../run/program_defaults.ts";
+import { ProgramSelect } from "../cluster/program_select.tsx";
 import { renderInlineCode } from "../inline_code.tsx";
 import { savedValues, useValues } from "../storage/use_saved_values.ts";
 import { ApiReference } from "./api_reference.tsx";
@@ -70,26 +69,7 @@ export function ProgramPanel(props: Props) {
   return (
     <section class="narrative editing" aria-label="Program">
       <div class="file first">
-        <select
-          aria-label="Program"
-          value={path}
-          onChange={({ currentTarget: { value } }) =>
-            change((plan) =>
-              drafts.applyTo({
-                ...plan,
-                run: withProgram(plan.run, {
-                  path: value,
-                  text: plan.edits[value] ?? drafts.text(value) ??
-                    programs[value],
-                }),
-              })
-            )}
-        >
-          {runnablePaths(programs).map((file) => (
-            <option key={file} value={file}>{nameOf(file)}</option>
-          ))}
-          {isModuleFile(path) && <option value={path}>{path}</option>}
-        </select>
+        <ProgramSelect programs={programs} plan={plan} change={change} />
         <span class="small soft" role="status">{isRunning && "running …"}</span>
         {isChanged && (
           <button
@@ -188,14 +168,6 @@ function Log({ lines }: { readonly lines: readonly LogLine[] }) {
       </pre>
     </details>
   );
-}
-
-/** Returns a program's display name, prefixed with its lesson if it has one. */
-function nameOf(path: string): string {
-  const [, lesson] = /^lessons\/(\w+)\//.exec(path) ?? [];
-  return lesson === undefined
-    ? relative("", path)
-    : `${lesson}: ${basename(path)}`;
 }
 
 /**

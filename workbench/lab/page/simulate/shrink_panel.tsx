@@ -9,7 +9,7 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Shrinking } from "../../run/failure_search.ts";
 import { type Plan, planFor } from "../../run/plan.ts";
 import { describeSize } from "../../run/run_size.ts";
-import { CommandLine } from "../cluster/command.tsx";
+import { RunCommand } from "../cluster/command.tsx";
 
 export function ShrinkPanel({ stop, plan, open, shrinking }: {
   readonly stop: () => void;
@@ -57,7 +57,7 @@ export function ShrinkPanel({ stop, plan, open, shrinking }: {
         )}
       </p>
       {smallest && isOver && (
-        <CommandLine plan={planFor(plan, smallest.run)} hash={hash} />
+        <RunCommand plan={planFor(plan, smallest.run)} hash={hash} />
       )}
     </section>
   );

@@ -6,11 +6,13 @@
  */
 import { basename } from "pathe";
 import { type ComponentChildren } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Explanation } from "@glomers/analysis/explanation";
+import { traitsOf } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { ExplanationView } from "@glomers/viewer";
-import { describeFaultStep } from "../../run/fault_actions.ts";
+import { searchCommand } from "../../run/commands.ts";
 import {
   type FailureSearch,
   type Shrinking,
@@ -25,27 +27,31 @@ import {
   unedited,
 } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
-import { describeFaultSettings } from "../../run/run_summary.ts";
+import { resultKey } from "../../run/result_key.ts";
+import {
+  describeFaultSettings,
+  describeLatency,
+  describeLoad,
+} from "../../run/run_summary.ts";
 import {
   firstHeadline,
-  isSameRun,
   kindsOf,
+  MAX_RUNS,
   Search,
+  type SearchMode,
+  type SearchOptions,
   verdictLabel,
 } from "../../run/search.ts";
-import { FoundRun, RunVerdict, useRun } from "./found_run.tsx";
+import { CommandLine } from "../cluster/command.tsx";
+import { InjectedFaults } from "../cluster/injected_faults.tsx";
+import { Outdated } from "../outdated.tsx";
+import { useSimulation } from "../use_result.ts";
+import { FoundRun, RunVerdict } from "./found_run.tsx";
 import { ShrinkPanel } from "./shrink_panel.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
 import { useWatched } from "./use_failure_search.ts";
-import { traitsOf } from "@glomers/checkers/findings";
 
-/**
- * The maximum number of runs in a search. Each run is drawn as a square in a
- * grid.
- */
-const MAX_RUNS = 10_000;
-/** The default number of runs. */
-const DEFAULT_RUNS = 200;
+const DEFAULT_MODE: SearchMode = { count: 200, kind: "all" };
 /** How many runs are listed for each kind of failure. */
 const RUNS_PER_KIND = 8;
 
@@ -60,40 +66,87 @@ export interface SimulateProps {
   readonly openSettings: () => void;
 }
 
+/** Returns whether the latest search had this program and these settings. */
+function hasSearched(
+  { search, source: searched }: FailureSearch,
+  source: ProgramSource,
+  options: SearchOptions,
+): boolean {
+  const keyOf = (source: ProgramSource, { run, count, kind }: SearchOptions) =>
+    resultKey(run, source, count, kind);
+  return search !== undefined && searched !== undefined &&
+    keyOf(searched, search.options) === keyOf(source, options);
+}
+
+/**
+ * Returns the search that a plan asks for when the screen opens it. A run that
+ * the latest search has tried or shrunk leads back to that search.
+ */
+function searchOf(
+  plan: Plan,
+  { search, shrinking }: FailureSearch,
+): SearchOptions | undefined {
+  const run = runOf(plan);
+  if (plan.search !== undefined) return { ...plan.search, run };
+  if (search === undefined) {
+    // Start the default search immediately, so that a new user sees an example.
+    const isFirst = isSamePlan(plan, firstPlan("simulate"));
+    return isFirst ? { ...DEFAULT_MODE, run } : undefined;
+  }
+  const isFound = search.indexOf(run) !== undefined ||
+    [search, ...shrinking?.found ?? []].some((other) =>
+      isSamePlan(planFor(plan, other.run), planFor(plan, run))
+    );
+  return isFound ? search.options : undefined;
+}
+
 export function Simulate(props: SimulateProps) {
-  const { failureSearch, plan, source, open } = props;
+  const { failureSearch, plan, source, open, change } = props;
   useWatched(failureSearch);
   const { search, shrinking } = failureSearch;
-  const run = baseOf(plan, failureSearch);
-  // Start the default search immediately, so that a new user sees an example.
-  useEffect(() => {
-    if (failureSearch.search !== undefined) return;
-    if (!isSamePlan(plan, firstPlan("simulate"))) return;
-    failureSearch.start(source, {
-      run,
-      count: DEFAULT_RUNS,
-      stopsAtFirst: false,
-    });
-  }, []);
+  const [typed, setTyped] = useState(plan.search ?? DEFAULT_MODE);
+  // Both the form and a URL start a search by putting it into the plan.
+  useLayoutEffect(() => {
+    const options = searchOf(plan, failureSearch);
+    if (options === undefined) return;
+    const { run, ...mode } = options;
+    setTyped(mode);
+    if (plan.search === undefined) {
+      change((plan) => ({ ...planFor(plan, run), search: mode }));
+    } else if (!hasSearched(failureSearch, source, options)) {
+      failureSearch.start(source, options);
+    }
+  }, [plan.search]);
+  const run = runOf(plan);
+  // The fuzzer injects its own faults, so it cannot keep the user's.
+  const mode: SearchMode = typed.kind === "fuzz" && plan.steps.length > 0
+    ? { ...typed, kind: "first" }
+    : typed;
+  const isCurrent = hasSearched(failureSearch, source, { ...mode, run });
   // Until the first search starts, the grid displays an empty search as a
   // placeholder.
-  const waiting = useMemo(
-    () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
-    [],
-  );
+  const waiting = useMemo(() => new Search({ ...DEFAULT_MODE, run }), []);
   const at = failureSearch.chosen ?? search?.failures[0];
   const showsShrinking = shrinking !== undefined &&
     (!shrinking.isOver || at === search?.indexOf(shrinking.from));
   return (
     <main class="screen simulate">
-      <SimulateForm {...props} run={run} />
-      <section class="cluster" aria-label="Results by seed">
+      <SimulateForm
+        {...props}
+        mode={mode}
+        setMode={setTyped}
+        isCurrent={isCurrent}
+      />
+      <section
+        class={search && !isCurrent ? "cluster old-result" : "cluster"}
+        aria-label="Results by seed"
+      >
         <SeedGrid
           failureSearch={failureSearch}
-          search={search ?? waiting}
+          search={search && !search.error ? search : waiting}
           open={(at) => failureSearch.choose(at)}
         />
-        {search && (
+        {search && isCurrent && !search.error && (
           <div class="opened">
             {at !== undefined && search.verdicts[at] && (
               <SelectedRun
@@ -124,55 +177,57 @@ export function Simulate(props: SimulateProps) {
 }
 
 function SimulateForm(
-  { failureSearch, plan, source, run, change, openSettings }: SimulateProps & {
-    readonly run: SimulatedRun;
+  props: SimulateProps & {
+    /** The values of the form's fields. */
+    readonly mode: SearchMode;
+    readonly setMode: (mode: SearchMode) => void;
+    /** Whether the latest search had the settings that the form shows. */
+    readonly isCurrent: boolean;
   },
 ) {
+  const { failureSearch, plan, change, openSettings } = props;
+  const { mode, setMode, isCurrent } = props;
   const { search } = failureSearch;
-  const [count, setCount] = useState(`${search?.count ?? DEFAULT_RUNS}`);
-  const [stopsAtFirst, setStopsAtFirst] = useState(false);
-  const [wantsFuzzing, setWantsFuzzing] = useState(false);
-  const isOver = search?.isOver ?? true;
+  const { count, kind } = mode;
+  const isFuzzing = kind === "fuzz";
   const path = programOf(plan.run);
-  const steps = run.faultScript?.steps ?? [];
-  // The fuzzer injects its own faults, so it cannot keep the user's.
-  const canFuzz = steps.length === 0;
-  const isFuzzing = wantsFuzzing && canFuzz;
+  const isOld = search !== undefined && !isCurrent;
+  // Runs that were in progress at the first failure are counted too.
+  const repeated: SearchMode =
+    isCurrent && kind === "first" && search?.isOver && search.invalid > 0
+      ? { count: search.done, kind: "all" }
+      : mode;
   return (
     <form
       class="narrative"
       onSubmit={(event) => {
         event.preventDefault();
-        const seed = search && isSameRun(search.run, run) &&
-            failureSearch.source === source
-          ? nextBaseSeed(run.seed)
-          : run.seed;
-        const seeded = { ...run, seed };
-        // The plan may be a shrunk run, which the new search would not recognize.
-        change((plan) => ({ ...planFor(plan, seeded), view: "simulate" }));
-        failureSearch.start(source, {
-          run: seeded,
-          count: Number(count),
-          stopsAtFirst,
-          isFuzzing,
-        });
+        change(({ run, ...plan }) => ({
+          ...plan,
+          run: isCurrent ? { ...run, seed: nextBaseSeed(run.seed) } : run,
+          search: { ...mode },
+        }));
       }}
     >
       <div class="first">
         <h1>Search for rare bugs</h1>
-        {search && <Tally search={search} number={failureSearch.searches} />}
+        <div class={isOld ? "old-result" : undefined}>
+          {search && <Tally search={search} number={failureSearch.searches} />}
+        </div>
+        {isOld && <Outdated />}
       </div>
       <div class="rest">
         <p>
-          The lab simulates the same program {count}{"  "}
-          times, each time with a different seed. The seed determines when
-          requests arrive and which messages are lost. On the command line, this
-          is <code>{isFuzzing ? "fuzz" : "simulate --seeds"}</code>.
+          The lab simulates the same program many times, each time with a
+          different seed. The seed determines when requests arrive and which
+          messages are lost.
         </p>
         <dl class="asked">
           <dt>Program</dt>
           <dd>
-            {basename(path)}
+            <button type="button" class="inline-control" onClick={openSettings}>
+              {basename(path)}
+            </button>
             {Object.hasOwn(plan.edits, path) && (
               <>
                 <span class="by-hand">, with your changes.</span>{" "}
@@ -186,39 +241,34 @@ function SimulateForm(
               </>
             )}
           </dd>
+          <dt>Cluster</dt>
+          <dd>
+            <button type="button" class="inline-control" onClick={openSettings}>
+              {isFuzzing
+                ? `${
+                  counted(plan.run.nodeIds.length, "node")
+                }, varied load and latency`
+                : `${describeLoad(plan.run)}, ${describeLatency(plan.run)}`}
+            </button>
+          </dd>
           <dt>Faults</dt>
           <dd>
             <button type="button" class="inline-control" onClick={openSettings}>
-              {describeFaultSettings(run)}
+              {describeFaultSettings(runOf(plan))}
             </button>
-          </dd>
-          {steps.length > 0 && (
-            <>
-              <dt>In every run</dt>
-              <dd>
-                <ul class="by-hand" aria-label="Faults you injected">
-                  {steps.map((fault, i) => (
-                    <li key={i} data-fault={fault.do}>
-                      You {describeFaultStep(fault)} at{" "}
-                      {(fault.at / 1000).toFixed(2)} s.
-                    </li>
-                  ))}
-                </ul>
+            <InjectedFaults plan={plan} change={change} />
+            {plan.steps.length > 0 && (
+              <div>
                 <button
                   type="button"
                   class="link"
-                  onClick={() =>
-                    change((plan) => ({
-                      ...planFor(plan, run),
-                      steps: [],
-                      view: "simulate",
-                    }))}
+                  onClick={() => change((plan) => ({ ...plan, steps: [] }))}
                 >
                   Undo these faults
                 </button>
-              </dd>
-            </>
-          )}
+              </div>
+            )}
+          </dd>
           <dt>
             <label for="seed-count">Runs</label>
           </dt>
@@ -230,45 +280,41 @@ function SimulateForm(
               min={1}
               max={MAX_RUNS}
               step={1}
-              value={count}
-              onInput={({ currentTarget: { value } }) => setCount(value)}
+              value={count || ""}
+              onInput={({ currentTarget: { value } }) =>
+                setMode({ kind, count: Number(value) })}
             />
           </dd>
         </dl>
         <label class="stop">
           <input
             type="checkbox"
-            checked={stopsAtFirst || isFuzzing}
+            checked={kind !== "all"}
             disabled={isFuzzing}
             onChange={({ currentTarget: { checked } }) =>
-              setStopsAtFirst(checked)}
+              setMode({ count, kind: checked ? "first" : "all" })}
           />{" "}
           Stop at the first failure
         </label>
-        {canFuzz && (
+        {plan.steps.length === 0 && (
           <div>
             <label class="stop">
               <input
                 type="checkbox"
-                checked={wantsFuzzing}
+                checked={isFuzzing}
                 onChange={({ currentTarget: { checked } }) =>
-                  setWantsFuzzing(checked)}
+                  setMode({ count, kind: checked ? "fuzz" : "first" })}
               />{" "}
               Fuzz: vary load and fault timing
             </label>
           </div>
         )}
-        <OutdatedNotice
-          failureSearch={failureSearch}
-          run={run}
-          source={source}
-        />
         <p class="acts">
           <button type="submit" class="do">
             {isFuzzing ? "Fuzz" : "Simulate"}
-            {search !== undefined && " again with new seeds"}
+            {isCurrent && " again with new seeds"}
           </button>
-          {!isOver && (
+          {search?.isOver === false && (
             <button
               type="button"
               class="link"
@@ -278,6 +324,11 @@ function SimulateForm(
             </button>
           )}
         </p>
+        <CommandLine
+          plan={plan}
+          subject="search"
+          wordsOf={(run) => searchCommand(run, repeated)}
+        />
       </div>
     </form>
   );
@@ -297,18 +348,20 @@ function Tally(
 ) {
   const { valid, invalid, unknown, count, done, isOver, error } = search;
   const quarter = Math.floor(4 * done / count);
-  const loses = [...search.kinds.keys()].every((type) =>
-    traitsOf({ type }).pattern === "lost-value"
-  );
+  const loses = invalid > 0 &&
+    [...search.kinds.keys()].every((type) =>
+      type === "unknown" || traitsOf({ type }).pattern === "lost-value"
+    );
   // Announce the progress to screen readers each time another 25% of the runs
   // have finished, instead of after every run.
   const spoken = useMemo(
     () =>
       isOver
-        ? `The search has finished: ${valid} passed, ${invalid} failed.`
+        ? `The search has finished: ${valid} passed, ${invalid} failed, ${unknown} unknown.`
         : `${quarter * 25}% done`,
     [search, isOver, quarter],
   );
+  if (error !== "") return <p class="error-message" role="alert">{error}</p>;
   return (
     <>
       <div
@@ -338,7 +391,6 @@ function Tally(
         )}
       </div>
       <p class="unseen" role="status">{spoken}</p>
-      {error !== "" && <p class="error-message" role="alert">{error}</p>}
     </>
   );
 }
@@ -357,15 +409,22 @@ function SelectedRun(
   const { explanation, found = [] } = props.shrinking ?? {};
   // The finding must be that of the explained run, whose values may differ.
   const shownRun = (explanation && found.at(-1)?.run) ?? run;
-  const document = useRun(shownRun, failureSearch.source ?? source);
+  const replay = useSimulation({ run: shownRun, source, wantsDocument: true });
+  // The search has already reported why a run cannot finish.
+  const document = replay.isCurrent ? replay.value?.document : undefined;
   const verdict = search.verdicts[at];
-  const fails = verdict !== undefined && verdict.valid !== true;
+  const fails = verdict?.valid === false;
+  const outcome = fails
+    ? "failed"
+    : verdict?.valid === true
+    ? "passed"
+    : "is unknown";
   return (
     <>
       <div class="narrative">
         <section aria-label="Selected run">
           <h2>
-            Run {at + 1} {fails ? "failed" : "passed"}
+            Run {at + 1} {outcome}
             {explanation && " (shrunk)"}
           </h2>
           <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
@@ -389,8 +448,7 @@ function SelectedRun(
               <button
                 type="button"
                 class="link"
-                onClick={() =>
-                  failureSearch.shrink(failureSearch.source ?? source, run)}
+                onClick={() => failureSearch.shrink(source, run)}
               >
                 Shrink this run
               </button>{" "}
@@ -406,49 +464,6 @@ function SelectedRun(
         ? <FoundRun document={document} />
         : <div aria-busy />}
     </>
-  );
-}
-
-/**
- * Returns the base run, which a search repeats with different seeds. If the plan
- * describes a run that the previous search tried or produced by shrinking,
- * returns the base run of that search.
- */
-function baseOf(
-  plan: Plan,
-  { search, shrinking }: FailureSearch,
-): SimulatedRun {
-  const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
-  if (search === undefined) return run;
-  const isFound = search.indexOf(run) !== undefined ||
-    shrinking?.found.some((failure) =>
-      isSamePlan(planFor(plan, failure.run), planFor(plan, run))
-    );
-  return isFound ? search.run : run;
-}
-
-/**
- * Renders a notice if the program or the settings have changed since the search
- * began.
- */
-function OutdatedNotice({ failureSearch, run, source }: {
-  readonly failureSearch: FailureSearch;
-  readonly run: SimulatedRun;
-  readonly source: ProgramSource;
-}) {
-  const { search } = failureSearch;
-  if (search === undefined) return null;
-  const settingsChanged = !isSameRun(search.run, run);
-  const changed = [
-    ...(failureSearch.source === source ? [] : ["the program"]),
-    ...(settingsChanged ? ["the settings"] : []),
-  ];
-  if (changed.length === 0) return null;
-  return (
-    <p class="grey" data-outdated>
-      These results are out of date because {changed.join(" and ")}{" "}
-      changed. Simulate again to update them.
-    </p>
   );
 }
 

@@ -37,7 +37,7 @@ export class WorkerPool implements SeedRunnerPool {
   readonly #queue = new RunnerQueue(TIMEOUT);
   readonly size = this.#queue.size;
 
-  /** @param source the program that jobs run by default */
+  /** @param source the program that the jobs run */
   constructor(private readonly source: ProgramSource) {}
 
   /**
@@ -54,10 +54,12 @@ export class WorkerPool implements SeedRunnerPool {
   /** Runs one seed like {@linkcode run} and also returns its measurements. */
   async measure(
     job: SeedJob,
-    source = this.source,
   ): Promise<SeedOutcome> {
     try {
-      return await this.#queue.run(workerJob(job, source));
+      return await this.#queue.run({
+        ...workerJob(job, this.source),
+        skipsProbes: job.skipsProbes,
+      });
     } catch (error) {
       if (!(error instanceof JobFailed && error.isSeedSpecific)) throw error;
       return { verdict: abortedVerdict(error.message) };

@@ -152,7 +152,7 @@ testRun(
     await t.step(
       "the comparison shows the runs before and after a change",
       async () => {
-        await button(page, "Compare with another setting").click();
+        await button(page, "Compare with another program or setting").click();
         await button(page, "Change a setting").click();
         await page.getByRole("combobox", { name: "Challenge" })
           .selectOption("3a");
@@ -163,7 +163,10 @@ testRun(
         )
           .waitFor();
         // Selecting a challenge must keep the learner's program.
-        await after.getByText("2_until_heard.ts").waitFor();
+        assert.equal(
+          await after.getByRole("combobox", { name: "Program" }).inputValue(),
+          "lessons/broadcast/2_until_heard.ts",
+        );
       },
     );
   },

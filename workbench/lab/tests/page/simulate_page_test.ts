@@ -163,8 +163,10 @@ testRun(
       "outdated results are flagged, and a search can stop at the first failure",
       async () => {
         await page.getByRole("link", { name: "Simulate" }).click();
-        await page.locator("[data-outdated]").waitFor();
+        await page.locator(".tally").waitFor();
+        assert.equal(await page.locator("[data-outdated]").count(), 0);
         await page.getByRole("checkbox", { name: "Stop at the first" }).check();
+        await page.locator("[data-outdated]").waitFor();
         const [passed, failed] = await simulate(page, 10_000);
         assert.ok(failed > 0 && passed + failed < 500, `${passed} ${failed}`);
         await page.getByRole("checkbox", { name: "Fuzz" }).check();

@@ -88,7 +88,7 @@ class FakePool implements SeedRunnerPool {
 }
 
 const turn = () => new Promise((resolve) => setTimeout(resolve));
-const options = { run: plan.run, count: 200, stopsAtFirst: false };
+const options = { run: plan.run, count: 200, kind: "all" } as const;
 
 Deno.test("failure search: runs each seed once, numbers seeds like the command line and groups failures by finding", async () => {
   const fake = new FakePool(({ run }) => {
@@ -149,7 +149,7 @@ Deno.test("failure search: stopping at the first failure finds the lowest failin
   const failureSearch = new FailureSearch(() => fake);
   const finished = failureSearch.start(source, {
     ...options,
-    stopsAtFirst: true,
+    kind: "first",
   });
   fake.waiting.get(3)?.(invalid("lost"));
   await turn();
@@ -165,7 +165,7 @@ Deno.test("failure search: an unknown verdict does not stop the search", async (
   const failureSearch = new FailureSearch(
     () => new FakePool(() => unknown),
   );
-  await failureSearch.start(source, { ...options, stopsAtFirst: true });
+  await failureSearch.start(source, { ...options, kind: "first" });
   assert.equal(failureSearch.search?.unknown, 200);
 });
 
@@ -319,7 +319,7 @@ Deno.test("failure search: fuzzing stops at a failure that the lab can open and 
     () => ({ ...runner, close() {} }),
   );
   const run = { ...plan.run, nemesis: ["partition"] };
-  await failureSearch.start(source, { ...options, run, isFuzzing: true });
+  await failureSearch.start(source, { ...options, run, kind: "fuzz" });
   const search = failureSearch.search ?? assert.fail();
   assert.deepEqual(search.failures, [search.done - 1]);
   const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));
@@ -330,4 +330,22 @@ Deno.test("failure search: fuzzing stops at a failure that the lab can open and 
     (await runner.run({ run: opened })).kinds,
     search.verdicts[search.done - 1]?.kinds,
   );
+});
+
+Deno.test("failure search: refuses the settings that its command refuses", async () => {
+  const failureSearch = new FailureSearch(() => new FakePool(withOperations));
+  const steps = [{ at: 1, do: "kill", node: "n99" }] as const;
+  for (
+    const [changes, message] of [
+      [{ run: runOf({ ...plan, steps }) }, /unknown node "n99"/],
+      [
+        { run: { ...plan.run, availability: 0.5 }, kind: "fuzz" },
+        /only --availability total/,
+      ],
+    ] as const
+  ) {
+    await failureSearch.start(source, { ...options, ...changes });
+    assert.match(failureSearch.search?.error ?? "", message);
+    assert.equal(failureSearch.search?.done, 0);
+  }
 });

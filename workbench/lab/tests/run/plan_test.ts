@@ -79,6 +79,18 @@ Deno.test("plan: survives a round trip through a URL", () =>
     trials(200),
   ));
 
+Deno.test("plan: a URL keeps a search, a baseline and a sweep", async () => {
+  const parts = {
+    search: { count: 30, kind: "fuzz" },
+    sweep: { name: "latency", values: "0, 1/2&=" },
+    baseline: { ...plan, edits: { "broadcast.ts": "1" }, lesson: undefined },
+  } as const;
+  const address = await addressOf({ ...plan, ...parts });
+  const { search, sweep, baseline } = await planIn(address) ?? assert.fail();
+  assert.deepEqual({ search, sweep, baseline }, parts);
+  await assert.rejects(planIn(address.replace("=30,", "=1e9,")), RangeError);
+});
+
 Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", async (t) => {
   for (const hash of ["", "#", "#t=3&m=8", "#lesson/x", "#play/"]) {
     assert.equal(await planIn(hash), undefined, hash);

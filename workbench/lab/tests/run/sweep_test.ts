@@ -1,14 +1,15 @@
 /** Tests of sweeping a setting over a range of values. */
 import assert from "node:assert/strict";
-import { planOf } from "../../run/plan.ts";
+import { planOf, runOf } from "../../run/plan.ts";
 import {
+  axisOf,
   sweep,
   sweepSettings,
   sweepSettingsFor,
-  valuesIn,
+  withValue,
 } from "../../run/sweep.ts";
-import { type SimulatedRun } from "@glomers/cluster/options";
-import { abortedVerdict, type Verdict } from "@glomers/search";
+import { UsageError } from "@glomers/flags";
+import { abortedVerdict, type SeedJob, type Verdict } from "@glomers/search";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -21,7 +22,7 @@ const valid: Verdict = { ...abortedVerdict(""), valid: true, kinds: [] };
 
 Deno.test("sweep: each setting changes only its own part of the run", async (t) => {
   const [maxWait, latency, rate, nodes, loss] = sweepSettings.map((setting) =>
-    setting.turn(run, 10)
+    withValue(run, setting, setting.name === "p-loss" ? "0.1" : "10")
   );
   assert.deepEqual(latency, { ...run, latencyMs: 10 });
   assert.deepEqual(loss, { ...run, pLoss: 0.1 });
@@ -31,15 +32,15 @@ Deno.test("sweep: each setting changes only its own part of the run", async (t) 
     ...run,
     args: ["--durable", "--max-wait", "10"],
   });
-  await wording.assert(t, sweepSettings.map(({ name }) => name).join("\n"));
-  for (const { values } of sweepSettings) {
-    assert.ok(valuesIn(values).length > 3);
+  await wording.assert(t, sweepSettings.map(({ label }) => label).join("\n"));
+  for (const setting of sweepSettings) {
+    const { values } = axisOf(setting);
+    assert.ok(values.map((value) => withValue(run, setting, value)).length > 3);
   }
 });
 
 Deno.test("sweep: a point is the median of its seeds and is invalid if any seed is invalid", async () => {
-  const [, latency] = sweepSettings;
-  const measure = (run: SimulatedRun) => {
+  const measure = ({ run }: SeedJob) => {
     const n = Number(run.seed.at(-1));
     return Promise.resolve({
       verdict: run.latencyMs === 5 && n === 2
@@ -52,17 +53,31 @@ Deno.test("sweep: a point is the median of its seeds and is invalid if any seed 
       },
     });
   };
-  const points = await Array.fromAsync(sweep(run, latency, "5, 6", measure));
+  const points = await Array.fromAsync(
+    sweep(run, { name: "latency", values: "5, 6" }, measure),
+  );
   const figures = { msgsPerOp: 2, answered: 0.5, median: 20, max: 200 };
   assert.deepEqual(points, [
-    { value: 5, valid: false, ...figures },
-    { value: 6, valid: true, ...figures },
+    { value: "5", valid: false, ...figures },
+    { value: "6", valid: true, ...figures },
   ]);
 });
 
-Deno.test("sweep: rejects values that are not non-negative numbers", async (t) => {
-  for (const text of ["", "1,,2", "1, slow", "-1", "Infinity"]) {
-    await wording.throws(t, () => valuesIn(text));
+Deno.test("sweep: refuses the values that the command line refuses, before any run", async () => {
+  const killed = runOf({ run, steps: [{ at: 1, do: "kill", node: "n4" }] });
+  for (
+    const [base, name, values] of [
+      ...["", "1,,2", "1, slow", "-1", "Infinity", "1, 1"].map((values) =>
+        [run, "latency", values] as const
+      ),
+      [run, "p-loss", "0, 2"],
+      [run, "node-count", "1, 0"],
+      [run, "seed", "a"],
+      [killed, "node-count", "5, 3"],
+    ] as const
+  ) {
+    const points = sweep(base, { name, values }, () => assert.fail("it ran"));
+    await assert.rejects(points.next(), UsageError, `${name}=${values}`);
   }
 });
 
