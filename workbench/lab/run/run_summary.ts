@@ -9,6 +9,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { lostValues } from "@glomers/analysis/queries";
 import { verdictOf } from "@glomers/viewer/text";
 import {
+  describeCapacity,
   describeStandingFaults,
   type SimulatedRun,
 } from "@glomers/cluster/options";
@@ -46,9 +47,7 @@ export const spanOf = (run: RunDocument): string =>
 export function describeLoad(
   { nodeIds, rate, capacity }: SimulatedRun,
 ): string {
-  const limit = capacity === undefined
-    ? ""
-    : `, a capacity of ${counted(capacity, "message")} per second`;
+  const limit = capacity === undefined ? "" : `, ${describeCapacity(capacity)}`;
   const nodes = counted(nodeIds.length, "node");
   return `${nodes}, ${counted(rate, "request")} per second${limit}`;
 }
