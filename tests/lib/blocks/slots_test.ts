@@ -51,25 +51,50 @@ Deno.test("slots: a node recognizes its own claim after the reply is lost", asyn
   assert.equal(await ask("n0", (log) => log.claim(0, "mine")), "mine");
 });
 
-for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
-  for (const expected of [128, undefined]) {
-    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and two more if the log is long`, async () => {
+/**
+ * The round trips of `readFrom`, if the window of requests is open and if it is
+ * new. With an open window, each set of probes takes up to three. Above 256
+ * slots, the samples take one more, and the reads beyond the window another.
+ */
+const READS: readonly {
+  readonly count: number;
+  readonly expected?: number;
+  readonly roundTrips: Readonly<Record<"open" | "new", number>>;
+}[] = [
+  { count: 0, roundTrips: { open: 1, new: 1 } },
+  { count: 1, roundTrips: { open: 2, new: 2 } },
+  { count: 2, roundTrips: { open: 2, new: 2 } },
+  { count: 3, roundTrips: { open: 3, new: 3 } },
+  { count: 4, roundTrips: { open: 3, new: 3 } },
+  { count: 5, roundTrips: { open: 3, new: 3 } },
+  { count: 100, roundTrips: { open: 3, new: 4 } },
+  { count: 127, roundTrips: { open: 3, new: 5 } },
+  { count: 128, roundTrips: { open: 3, new: 4 } },
+  { count: 129, roundTrips: { open: 3, new: 5 } },
+  { count: 1000, roundTrips: { open: 5, new: 7 } },
+  { count: 0, expected: 128, roundTrips: { open: 1, new: 1 } },
+  { count: 5, expected: 128, roundTrips: { open: 3, new: 3 } },
+  { count: 127, expected: 128, roundTrips: { open: 3, new: 4 } },
+  { count: 128, expected: 128, roundTrips: { open: 4, new: 5 } },
+  { count: 129, expected: 128, roundTrips: { open: 5, new: 6 } },
+  { count: 1000, expected: 128, roundTrips: { open: 24, new: 25 } },
+];
+
+for (const { count, expected, roundTrips } of READS) {
+  for (const window of ["open", "new"] as const) {
+    Deno.test(`slots: reading ${count} slots of ${expected ?? "a million"} expected takes ${roundTrips[window]} round trips if the window is ${window}`, async () => {
       const { cluster, ask, put } = createCluster();
       await cluster.ready();
       for (let i = 0; i < count; i++) await put(i, `${i}`);
       await put(count + 1, "behind a gap");
-      // These requests open the window, which a burst would otherwise wait for.
-      for (let i = 0; i < 4; i++) await ask("n0", (log) => log.read(0));
+      if (window === "open") {
+        for (let i = 0; i < 4; i++) await ask("n0", (log) => log.read(0));
+      }
       const before = cluster.now();
       const slots = await ask("n0", (log) => log.readFrom(0, expected));
       const values = Array.from({ length: count }, (_, i) => `${i}`);
       assert.deepEqual(slots, values);
-      const rounds = 1 + Math.floor(count / (expected ?? Infinity));
-      const took = cluster.now() - before;
-      assert.ok(
-        took <= (rounds * 3 + (count > 256 ? 2 : 0)) * 2 * LATENCY,
-        `${took} ms`,
-      );
+      assert.equal(cluster.now() - before, roundTrips[window] * 2 * LATENCY);
       const last = await ask("n0", (log) => log.readFrom(count - 1));
       if (count > 0) assert.deepEqual(last, [`${count - 1}`]);
     });
