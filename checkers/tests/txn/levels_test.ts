@@ -8,8 +8,7 @@ import {
 } from "../../checks/dependencies/consistency_models.ts";
 import { type History } from "../../history/history.ts";
 import { checkRwRegisterFromInitial } from "../../reading/models/transaction_initial_values.ts";
-import { anomalyTypes } from "../../findings/result.ts";
-import { hasNoDependencies } from "../../checks/txn/each_model.ts";
+import { type Validity } from "../../findings/result.ts";
 import {
   checkLevels,
   type LevelOptions,
@@ -72,35 +71,34 @@ function oracleProves(history: History, level: string): boolean {
   );
 }
 
-const oracleConfirmsPass = (history: History, level: string, write: Write) =>
-  oracleProves(history, level) ||
-  write === "w" && oracleProves(startingAtZero(history), level);
+/** Returns a history with each initial value that the checker may assume. */
+const startsOf = (history: History, write: Write): History[] =>
+  write === "w" ? [history, startingAtZero(history)] : [history];
 
-/**
- * The reasons why a row may differ from a separate check of its level, each
- * with what the oracle must confirm. The oracle's read uncommitted ignores
- * garbage in registers, so read committed shows that a start is impossible.
- */
-const excuses = {
-  "implied by a stronger row": oracleConfirmsPass,
-  "passed with another model": oracleConfirmsPass,
-  "unknown like the verdict": oracleConfirmsPass,
-  "valid only from zero": (history: History, level: string) =>
-    !isAllowed(history, "read-committed") &&
-    oracleModels.filter((model) => implies(level, model))
-      .every((model) => isAllowed(startingAtZero(history), model)),
-  "invalid from either start": (history: History) =>
-    !isAllowed(history, "read-committed") &&
-    !isAllowed(startingAtZero(history), "read-committed"),
-};
-type Excuse = keyof typeof excuses;
+const oraclePasses = (history: History, level: string, write: Write) =>
+  startsOf(history, write).some((start) => oracleProves(start, level));
+
+/** Checks the oracle's levels up to this one, which suffices only if it is among them. */
+const oraclePassesWeaker = (history: History, level: string, write: Write) =>
+  startsOf(history, write).some((start) =>
+    oracleModels.every((model) =>
+      !implies(level, model) || isAllowed(start, model)
+    )
+  );
 
 /** The length of the longest history for the oracle: six transactions. */
 const ORACLE_EVENTS = 12;
 
+const VERDICT_OF_STATUS = {
+  "not violated": true,
+  "violated": false,
+  "unknown": "unknown",
+} as const;
+
 /**
- * Returns the rows of a table with the excuses that they need. Asserts that
- * each row agrees with a separate check, or else with the oracle.
+ * Returns the rows of a table, and asserts one rule for each. A row never
+ * contradicts a definite verdict of a separate check of its level. If only one
+ * of the two is definite, the oracle confirms that one.
  */
 function verifiedRows(
   name: string,
@@ -115,121 +113,117 @@ function verifiedRows(
   const rows = isolation?.levels ?? [];
   return rows.map(({ level, status, requested }) => {
     const claim = `${name}, ${consistencyModels}: ${level} is ${status}`;
-    const separate = check(history, { consistencyModels: [level] });
-    // A level without dependencies to check follows from a stronger row,
-    // unless the verdict itself is unknown for that reason.
-    const isImplied = !(requested && hasNoDependencies(result)) &&
-      hasNoDependencies(separate) &&
-      rows.some((row) =>
-        row.status === "not violated" && implies(row.level, level) &&
-        check(history, { consistencyModels: [row.level] }).valid === true
-      );
-    // Such a level also passes along with another requested one.
-    const isPassed = requested && result.valid === true &&
-      hasNoDependencies(separate);
-    const valid = isImplied || isPassed ? true : separate.valid;
-    // If another model fails, the initial values are not verified.
-    const isUnverified = status === "unknown" &&
-      consistencyModels.length > 1 && result.valid !== true;
-    const hasOnlyGarbage = valid === false &&
-      anomalyTypes(separate).filter((type) => type !== "undecided").join() ===
-        "garbage-read";
-    const agrees = {
-      "not violated": valid === true,
-      "violated": valid === false,
-      "unknown": valid === "unknown" ||
-        isUnverified && (valid === true || hasOnlyGarbage),
-      "not checked": !options.allLevels,
-    }[status];
-    assert.ok(agrees, `${claim}, not ${valid}`);
-
-    const used: Excuse[] = [];
-    if (isImplied) used.push("implied by a stronger row");
-    else if (isPassed) used.push("passed with another model");
-    if (isUnverified && valid === true) {
-      // A verdict without dependencies also applies to each requested row.
-      used.push(
-        requested && hasNoDependencies(result)
-          ? "unknown like the verdict"
-          : "valid only from zero",
-      );
+    if (status === "not checked") {
+      assert.ok(!options.allLevels, claim);
+      return { level, status, requested };
     }
-    if (isUnverified && hasOnlyGarbage) used.push("invalid from either start");
-    for (const excuse of used) {
+    const row = VERDICT_OF_STATUS[status];
+    const separate = check(history, { consistencyModels: [level] }).valid;
+    if (row !== separate) {
+      const difference = `${claim}, but its separate verdict is ${separate}`;
+      assert.ok(row === "unknown" || separate === "unknown", difference);
+      // A table may know less only if another model kept it from passing.
+      assert.ok(
+        row !== "unknown" ||
+          consistencyModels.length > 1 && result.valid !== true,
+        difference,
+      );
       assert.ok(
         history.length <= ORACLE_EVENTS,
-        `${claim}, but the history is too long to confirm "${excuse}"`,
+        `${difference}, and the history is too long for the oracle`,
       );
-      assert.ok(
-        excuses[excuse](history, level, write),
-        `${claim}, but the oracle denies "${excuse}"`,
+      // A row's pass needs a proof. Other tests verify the separate checks.
+      const passes = oraclePasses(history, level, write) ||
+        separate === true && oraclePassesWeaker(history, level, write);
+      assert.equal(
+        passes,
+        row === "unknown" ? separate : row,
+        `${difference}, and the oracle confirms neither`,
       );
     }
-    return { level, status, requested, used };
+    return { level, status, requested, separate };
   });
 }
 
-/** Histories that need each excuse, which few random histories do. */
-const examples: readonly {
-  readonly excuse: Excuse;
+/** Rows that differ from a separate check, which few random histories have. */
+const differences: readonly {
+  readonly reason: string;
   readonly write: Write;
   readonly text: string;
   readonly level: string;
   readonly other: string;
+  readonly status: keyof typeof VERDICT_OF_STATUS;
+  readonly separate: Validity;
 }[] = [
   ...(["w", "append"] as const).flatMap((write) => {
-    const text = `0: ${write} x 1\n0: ${write} y 1`;
-    const shared = { write, text, level: "read-committed" };
+    const shared = {
+      write,
+      text: `0: ${write} x 1\n0: ${write} y 1`,
+      level: "read-committed",
+      status: "not violated",
+      separate: "unknown",
+    } as const;
     return [
       {
         ...shared,
-        excuse: "implied by a stronger row",
+        reason: "implied by a stronger row",
         other: "strict-serializable",
       },
       {
         ...shared,
-        excuse: "passed with another model",
+        reason: "passed with another model",
         other: "strong-session-read-uncommitted",
       },
-    ] as const;
+    ];
   }),
   {
-    excuse: "unknown like the verdict",
+    reason: "unknown like the verdict",
     write: "w",
     text: "0: w x _, w x 2\n0: w x 3, w x 4, r x 3, w x 5",
     level: "read-committed",
     other: "consistent-view",
+    status: "unknown",
+    separate: true,
   },
   {
-    excuse: "valid only from zero",
+    reason: "valid only from zero",
     write: "w",
     text: "0: w x 1\n0: r x 0\n1: r x 1",
     level: "serializable",
     other: "strong-session-read-atomic",
+    status: "unknown",
+    separate: true,
   },
   {
-    excuse: "invalid from either start",
+    reason: "invalid from either start",
     write: "w",
     text: "0: w x 1\n0: r x 0\n1: r x _",
     level: "serializable",
     other: "strong-session-read-atomic",
+    status: "unknown",
+    separate: false,
   },
   // The separate check of this level is also undecided.
   {
-    excuse: "invalid from either start",
+    reason: "invalid from either start",
     write: "w",
     text: "0: r x _\n0: w x 1\n0: r x 7",
     level: "monotonic-reads",
     other: "read-committed",
+    status: "unknown",
+    separate: false,
   },
 ];
 
-for (const { excuse, write, text, level, other } of examples) {
-  Deno.test(`${write}: the oracle confirms that ${level} is ${excuse}`, () => {
-    const rows = verifiedRows(excuse, transactionHistory(text), write, {
+for (const { reason, write, text, level, other, ...verdicts } of differences) {
+  Deno.test(`${write}: the oracle confirms that ${level} is ${reason}`, () => {
+    const rows = verifiedRows(reason, transactionHistory(text), write, {
       consistencyModels: [level, other],
     });
-    assert.deepEqual(rows.find((row) => row.level === level)?.used, [excuse]);
+    assert.deepEqual(
+      rows.find((row) => row.level === level),
+      { level, requested: true, ...verdicts },
+    );
   });
 }
 
