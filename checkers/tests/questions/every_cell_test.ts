@@ -170,6 +170,10 @@ function isExempt(
 ): boolean {
   // BEGIN and COMMIT decide the grouping, and the ID is only a check on it.
   if (field === "txn") return true;
+  // The statements after a BEGIN form a transaction, whatever its outcome.
+  if (op === "BEGIN" && field === "type" && type === otherThan("ok")) {
+    return true;
+  }
   // Inside a transaction, only a write's start and a read's end are bounds.
   if (txn !== undefined && /^(time|start|end)$/.test(field)) return true;
   // A write that changed no rows has failed, so its operands do not matter.
@@ -209,7 +213,6 @@ Deno.test(
           const after = await normalized(changed);
           const isAccountedFor = after === undefined ||
             listsAsUnused(after, field) ||
-            after.notes.some((note) => note.startsWith("The BEGIN on line")) ||
             !isDeepStrictEqual(contentOf(after), before) ||
             !isDecided(await verdictOf(changed));
           assert(
