@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { IS_WINDOWS, RUN_SCRIPT, withSlashes } from "@glomers/common/platform";
@@ -20,9 +21,42 @@ export type Mask = string | RegExp;
 const root = new URL("../../../", import.meta.url);
 const rootPath = fileURLToPath(root);
 
-/** A path with a drive or with leading dots. Only the project's may have spaces. */
+/** Returns the names of the system's temporary folder. */
+function temporaryFolders(): string[] {
+  const { state } = Deno.permissions.querySync({ name: "env" });
+  const variable = IS_WINDOWS ? "TMP" : "TMPDIR";
+  const configured = state === "granted" ? Deno.env.get(variable) : undefined;
+  const paths = [configured || "/tmp"];
+  // Windows may abbreviate a folder, as in RUNNER~1.
+  if (IS_WINDOWS && configured) paths.push(Deno.realPathSync(configured));
+  return paths;
+}
+
+/** Returns a pattern for paths into these folders, with either kind of slash. */
+function prefixPattern(folders: readonly string[]): string {
+  const patterns = folders.map((folder) =>
+    withSlashes(folder).replace(/\/*$/, "/")
+      .split("/").map(RegExp.escape).join("[\\\\/]")
+  );
+  // macOS resolves the temporary folder to a path below /private.
+  return `(?:/private)?(?:${patterns.join("|")})`;
+}
+
+/**
+ * A pattern for the start of a path that the machine chooses, and that may have
+ * spaces: the project's folder, the temporary folder, or the way between them.
+ */
+export const MACHINE_PREFIX: string = prefixPattern([
+  rootPath,
+  ...temporaryFolders(),
+  // Without a space, this may be a mere `..`, which tests use for other paths.
+  ...temporaryFolders().map((folder) => relative(rootPath, folder))
+    .filter((way) => way.includes(" ")),
+]);
+
+/** A path with a drive or with leading dots. Only the machine's part may have spaces. */
 const WINDOWS_PATH = new RegExp(
-  `(?:${RegExp.escape(rootPath)}|` +
+  `(?:${MACHINE_PREFIX}|` +
     /\b[A-Z]:[\\/]|(?<![^\s"'`(=])\.\.?\\/.source + ")[^\\s\"']*",
   "g",
 );
@@ -44,22 +78,11 @@ const SOURCE_POSITION = /(?<=\.[jt]sx?):\d+:\d+/g;
 const PORT = /\b(localhost|127\.0\.0\.1|0\.0\.0\.0):\d+/g;
 const TIMESTAMP = /\b\d{4}-?\d\d-?\d\dT\d\d[:-]?\d\d[:-]?\d\d(?:[.-]\d+)?Z?/g;
 
-/**
- * Returns a pattern for the files and folders directly in the temporary folder.
- */
-function temporaryPaths(): RegExp {
-  const { state } = Deno.permissions.querySync({ name: "env" });
-  const variable = IS_WINDOWS ? "TMP" : "TMPDIR";
-  const configured = state === "granted" ? Deno.env.get(variable) : undefined;
-  const paths = [configured || "/tmp"];
-  // Windows may abbreviate a folder, as in RUNNER~1.
-  if (IS_WINDOWS && configured) paths.push(Deno.realPathSync(configured));
-  const folder = paths
-    .map((path) => RegExp.escape(withPosixPaths(path).replace(/\/+$/, "")))
-    .join("|");
-  // macOS resolves the temporary folder to a path below /private.
-  return new RegExp(`(?:/private)?(?:${folder})/[\\w-]+`, "g");
-}
+/** A file or folder directly in the temporary folder. */
+const TEMPORARY_PATH = new RegExp(
+  `${prefixPattern(temporaryFolders())}[\\w-]+`,
+  "g",
+);
 
 /** Returns a text as it is stored in a snapshot. */
 export function normalize(text: string, masks: readonly Mask[] = []): string {
@@ -74,7 +97,7 @@ export function normalize(text: string, masks: readonly Mask[] = []): string {
     .replaceAll(withPosixPaths(Deno.execPath()), "<deno>")
     .replaceAll(root.href, "file://<project>/")
     .replaceAll(withSlashes(rootPath), "<project>/")
-    .replace(temporaryPaths(), "<tmp>")
+    .replace(TEMPORARY_PATH, "<tmp>")
     .replace(PORT, "$1:<port>")
     .replace(TIMESTAMP, "<timestamp>");
   return masks

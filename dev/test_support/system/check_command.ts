@@ -13,7 +13,7 @@ import {
   summaryOf,
 } from "@glomers/cli/commands";
 import { stringifyJson } from "@glomers/common";
-import { glomers } from "./command_output.ts";
+import { glomers, withoutPathQuotes } from "./command_output.ts";
 
 const main = fileURLToPath(
   new URL("../../../glomers.ts", import.meta.url),
@@ -44,7 +44,7 @@ export class CheckFolder implements Disposable {
   async checkInProcess(...args: readonly string[]) {
     const { code, ...output } = await glomers("check", ...this.#resolve(args));
     const [out, err] = [output.out, output.err].map((text) =>
-      text.replaceAll(this.path + sep, "")
+      withoutPathQuotes(text).replaceAll(this.path + sep, "")
     );
     return { code, out, err };
   }

@@ -9,12 +9,10 @@ import { runCommandLine } from "@glomers/cli";
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
 import { IS_WINDOWS, withSlashes } from "@glomers/common/platform";
-import { withPosixPaths } from "../assertions/normalize.ts";
+import { MACHINE_PREFIX, withPosixPaths } from "../assertions/normalize.ts";
 import { type Outcome, outcomeOf } from "./capture.ts";
 
 const root = withSlashes(fileURLToPath(new URL("../../../", import.meta.url)));
-/** A pattern for that path with either kind of slash. */
-const ROOT = root.split("/").map(RegExp.escape).join("[\\\\/]");
 
 /**
  * Runs a command line in this process. Threads share their working directory, so
@@ -41,28 +39,37 @@ const withoutProgress = (text: string): string =>
 
 const QUOTE = IS_WINDOWS ? '"' : "'";
 
-/** Removes the quotes that a path needs if the project's own path has spaces. */
-const withoutQuotedRoot = (text: string): string =>
+/** Removes the quotes that a path needs if the machine's part of it has spaces. */
+export const withoutPathQuotes = (text: string): string =>
   text.replaceAll(
-    new RegExp(`${QUOTE}(${ROOT}[\\w./\\\\-]*)${QUOTE}`, "g"),
+    new RegExp(`${QUOTE}(${MACHINE_PREFIX}[\\w./\\\\-]*)${QUOTE}`, "g"),
     "$1",
   );
 
-/** Splits a command line at its spaces, except those in the project's path. */
+/**
+ * Splits a command line at its spaces, except those in the project's
+ * folder or the temporary folder.
+ */
 export function splitArguments(line: string): string[] {
-  const word = new RegExp(`(?:${ROOT}|[^ ])+`, "g");
-  return withoutQuotedRoot(line).match(word) ?? [];
+  const word = new RegExp(`(?:${MACHINE_PREFIX}|[^ ])+`, "g");
+  return withoutPathQuotes(line).match(word) ?? [];
 }
+
+/** The way to its temporary store, which a command in this process prints. */
+const WAY_TO_STORE = new RegExp(
+  `(?=\\.\\./|\\b[A-Z]:/)(?:${MACHINE_PREFIX}|\\S\\S/)\\S*/(?=store/)`,
+  "g",
+);
 
 /** Replaces the parts of an output that depend on the machine or the time. */
 export function normalized(text: string, temporaryFolder?: string): string {
+  const plain = withoutPathQuotes(withoutProgress(withPosixPaths(text)));
   const portable = temporaryFolder
-    ? withPosixPaths(text).replaceAll(withSlashes(temporaryFolder), "TMP")
-    : withPosixPaths(text);
-  return withoutQuotedRoot(withoutProgress(portable))
+    ? plain.replaceAll(withSlashes(temporaryFolder), "TMP")
+    : plain;
+  return portable
     .replaceAll(root, "")
-    // A command in this process prints the way to its temporary store.
-    .replaceAll(/(?:\.\.|\b[A-Z]:)\/\S*\/(?=store\/)/g, "")
+    .replaceAll(WAY_TO_STORE, "")
     .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
     .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");

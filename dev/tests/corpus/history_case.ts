@@ -10,6 +10,7 @@ import {
   parseCheckOptions,
   summaryOf,
 } from "@glomers/cli/commands";
+import { splitArguments } from "@glomers/test-support/system";
 
 export interface HistoryCase {
   readonly kind: "history";
@@ -43,7 +44,7 @@ export function historyCase(
   modelAndFlags: string,
   content: () => string | Uint8Array,
 ): HistoryCase {
-  const [model, ...flags] = modelAndFlags.split(" ");
+  const [model, ...flags] = splitArguments(modelAndFlags);
   return {
     kind: "history",
     name,

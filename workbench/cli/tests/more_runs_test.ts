@@ -1,6 +1,7 @@
 /** Tests of the command that is suggested after a challenge. */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
+import { unquoted } from "@glomers/flags/shell";
 import { suggestMoreRuns } from "../commands/challenges/more_runs.ts";
 import { parseRun } from "@glomers/cluster/options";
 import {
@@ -38,7 +39,8 @@ Deno.test("more runs: the source of a binary is found", () => {
         Deno.mkdirSync(dirname(path), { recursive: true });
         Deno.writeTextFileSync(path, i === 0 ? "\0" : "func main() {}");
       }
-      const found = /--program (\S+)/.exec(hint(paths[0]))?.[1];
+      const rest = /--program (.+)/.exec(hint(paths[0]))?.[1];
+      const found = rest && unquoted(rest)[0];
       assert.equal(
         found && resolve(found),
         source && join(folder, source),

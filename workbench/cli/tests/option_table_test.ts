@@ -23,6 +23,7 @@ import {
   restoreFailure,
   type SavedFailure,
 } from "@glomers/search/fuzz";
+import { unquoted } from "@glomers/flags/shell";
 import { storedOptions } from "@glomers/store";
 import { folderWith } from "@glomers/test-support/system";
 import { attemptFlags } from "../commands/exercises/attempt.ts";
@@ -76,7 +77,7 @@ for (const row of OPTION_ROWS) {
 
     assert.deepEqual(parseRun(wordsFor(run)), run, "replay command or URL");
 
-    const printed = testCommandFor({ ...run, bin: run.program }).split(" ");
+    const printed = unquoted(testCommandFor({ ...run, bin: run.program }));
     const tested = parseTestOptions(printed.slice(printed.indexOf("-w")));
     assert.deepEqual(tested[key], row.needsVirtualTime ? flag.default : value);
 

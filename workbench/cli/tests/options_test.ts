@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { parseSimulateOptions } from "../commands/simulate/options.ts";
 import { command as testCommand, parseTestOptions } from "../commands/test.ts";
 import { ignoredFlagNotes } from "../idle_flags.ts";
-import { rejection, rejections } from "@glomers/test-support/system";
+import {
+  rejection,
+  rejections,
+  splitArguments,
+} from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { UsageError } from "@glomers/flags";
@@ -13,7 +17,7 @@ import { parse as parseChallenges } from "../commands/challenges/options.ts";
 // cspell:ignore cout unifrm
 
 const parse = (flags: string) =>
-  parseTestOptions(["-w", "echo", "--bin", "./x", ...flags.split(" ")]);
+  parseTestOptions(["-w", "echo", "--bin", "./x", ...splitArguments(flags)]);
 
 Deno.test("options: the defaults match Maelstrom's", () => {
   const { bin: _, seed: __, ...options } = parseTestOptions(["--bin", "x"]);
@@ -365,7 +369,9 @@ Deno.test("options: a fault script is read, and the replay command names its fil
   const file = await Deno.makeTempFile({ suffix: ".jsonl" });
   const parse = (flags: string) =>
     parseRun(
-      `-w echo --program echo.ts --seed x --node-count 3 ${flags}`.split(" "),
+      splitArguments(
+        `-w echo --program echo.ts --seed x --node-count 3 ${flags}`,
+      ),
     );
   try {
     await Deno.writeTextFile(

@@ -11,7 +11,7 @@ import { Journal } from "../network/journal.ts";
 import { trace } from "@glomers/store/document";
 import { NEMESIS } from "@glomers/checkers/history";
 import { SeedPool } from "@glomers/search/pool";
-import { codeOf } from "@glomers/test-support/system";
+import { codeOf, splitArguments } from "@glomers/test-support/system";
 import { simulate } from "../run/run.ts";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
 import { unquoted } from "@glomers/flags/shell";
@@ -37,8 +37,10 @@ async function withExamples(
 
 const parse = (flags: string) =>
   parseRun(
-    ("-w broadcast --program broadcast.ts --node-count 5 --rate 20 " +
-      `--time-limit 10 --nemesis-interval 1 --seed own ${flags}`).split(" "),
+    splitArguments(
+      "-w broadcast --program broadcast.ts --node-count 5 --rate 20 " +
+        `--time-limit 10 --nemesis-interval 1 --seed own ${flags}`,
+    ),
   );
 
 Deno.test("user faults: the documented slow node and bimodal latency work as described", () =>

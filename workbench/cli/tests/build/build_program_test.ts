@@ -1,6 +1,7 @@
 /** Tests of compiling source files and project folders, with shell scripts as compilers. */
 import assert from "node:assert/strict";
-import { join } from "node:path";
+import { join, relative } from "node:path";
+import { quoted } from "@glomers/flags/shell";
 import { needs } from "@glomers/test-support";
 import { buildProgram } from "../../build/build_program.ts";
 
@@ -29,6 +30,8 @@ async function withFiles(
  */
 const buildIn = (folder: string, name = "") =>
   buildProgram(join(folder, name), { PATH: join(folder, "bin") });
+
+const endingWith = (text: string) => new RegExp(`${RegExp.escape(text)}$`);
 
 /** Returns a fake compiler that prints its arguments and then runs a script. */
 const compiler = (script: string) =>
@@ -59,12 +62,15 @@ Deno.test(
       "lib.go": "package x\n",
       "bin/go": compiler(
         `[ $1 = build ] && echo '!<arch>' >"$3" || ` +
-          `{ echo $PWD/cmd/kafka; echo $PWD/cmd/txn; }`,
+          `{ echo "$PWD/cmd/kafka"; echo "$PWD/cmd/txn"; }`,
       ),
     }, (folder) => {
+      const programs = ["kafka", "txn"].map((name) =>
+        quoted([relative(".", join(folder, "cmd", name))])
+      ).join(", ");
       assert.throws(
         () => buildIn(folder),
-        /is not a single program\. Choose one of these: \S*cmd\/kafka, \S*cmd\/txn$/,
+        endingWith(`is not a single program. Choose one of these: ${programs}`),
       );
     }),
 );
@@ -246,9 +252,11 @@ Deno.test(
         "mine/main.go": "package main\n",
         "bin/go": compiler(`echo "${stderr}" >&2; exit 1`),
       }, (folder) => {
+        const advice = `:\n  cd ${quoted([join(folder, "mine")])} && ` +
+          "go mod init node && go mod tidy";
         assert.throws(
           () => buildIn(folder, "mine"),
-          /:\n {2}cd \S+\/mine && go mod init node && go mod tidy$/,
+          endingWith(advice),
         );
       });
     }

@@ -1,7 +1,6 @@
 /** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { sep } from "node:path";
 import {
   findShebangProblem,
   howToBuild,
@@ -9,7 +8,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { withExe } from "@glomers/common/platform";
 import { runTest } from "@glomers/store/run";
-import "@glomers/test-support/system"; // for its temporary store
+import { normalized, splitArguments } from "@glomers/test-support/system";
 import { assertMentions, loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -22,7 +21,7 @@ async function adviceFor(text: string): Promise<string> {
     await Deno.chmod(bin, 0o755);
     const flags = `-w kafka --node-count 1 --time-limit 1 --bin ${bin}`;
     const { valid, explanation, storePath } = await runTest(
-      parseTestOptions(flags.split(" ")),
+      parseTestOptions(splitArguments(flags)),
     );
     await Deno.remove(storePath, { recursive: true });
     assert.equal(valid, false);
@@ -30,7 +29,7 @@ async function adviceFor(text: string): Promise<string> {
     const advice = findShebangProblem(bin) ??
       assert.fail("There is no advice.");
     assertMentions(explanation[0], advice);
-    return advice;
+    return normalized(advice);
   } finally {
     await Deno.remove(bin);
   }
@@ -67,16 +66,16 @@ Deno.test("executable: a source file gets a command that builds my_node next to 
   const folder = await Deno.makeTempDir();
   try {
     const advice = (name: string) =>
-      howToBuild(`${folder}/${name}`)
-        ?.replaceAll(folder + sep, "mine/").replaceAll(folder, "mine");
+      normalized(howToBuild(`${folder}/${name}`) ?? assert.fail(name), folder)
+        .replaceAll("TMP", "mine");
     const node = withExe("my_node");
     assertMentions(advice("a.go"), `go build -o mine/${node} mine/a.go`);
     assertMentions(advice("a.c"), `cc -o mine/${node} mine/a.c`);
     assertMentions(advice("a.rs"), "cargo build --release");
-    assert.equal(advice("a.py"), undefined);
+    assert.equal(howToBuild(`${folder}/a.py`), undefined);
     await Deno.writeTextFile(`${folder}/go.mod`, "module a\n");
     assertMentions(advice("a.go"), `go build -C mine -o ${node} .`);
-    await wording.assert(t, advice("a.go")?.replace(node, "my_node"));
+    await wording.assert(t, advice("a.go").replace(node, "my_node"));
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
