@@ -180,6 +180,9 @@ function isExempt(
   if (op === "delete" && !/^(key|rows_affected)$/.test(field)) {
     return true;
   }
+  // An UPDATE that found no row has replaced no value.
+  const count = isRecord(reply) ? reply.rows_affected : rows_affected;
+  if (op === "UPDATE" && count === 0 && field.endsWith("prev")) return true;
   // The word INSERT, a previous value or the first flag already says as much.
   if (
     field.endsWith("nx") &&
