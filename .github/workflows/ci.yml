@@ -65,7 +65,13 @@ jobs:
           cd "$RUNNER_TEMP/project"
           "$GITHUB_WORKSPACE/run.sh" test
       - run: ./run.sh --time-limit 4
-      - run: ./run.sh test
+      - name: Run the quick tests in folders with spaces
+        run: |
+          export TMPDIR="$RUNNER_TEMP/temp with spaces"
+          mkdir "$TMPDIR"
+          cp -R . "$RUNNER_TEMP/clone with spaces"
+          cd "$RUNNER_TEMP/clone with spaces"
+          ./run.sh test
 
   # This job has not run yet either. It replaces the job of .ci/run that uses Wine.
   windows:
