@@ -36,7 +36,7 @@ Deno.test("assumptions: every note is classified", () => {
   const problems = [...new Set([...paths, ...entries.keys()])].flatMap(
     (path) => {
       const source = read(path);
-      const notes = /note|assum|log\./i.test(source)
+      const notes = /note|assume|assumption|log\./i.test(source)
         ? notesIn(path, source)
         : [];
       const listed = entries.get(path)?.map(([, , text]) => text) ?? [];
