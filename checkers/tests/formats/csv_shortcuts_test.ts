@@ -55,10 +55,14 @@ const trimmed = (
   [name, value]: [string, unknown],
 ): unknown[] => [name, typeof value === "string" ? value.trim() : value];
 
+/** A cell of only spaces is empty once it is trimmed. */
+const isKept = ([name, value]: unknown[]): boolean =>
+  value !== "" || name === "value";
+
 function recordsIn(chunks: readonly string[]): unknown[] {
   const records: unknown[] = [];
   const reader = csv.reader((record, line) =>
-    records.push([line, Object.entries(record).map(trimmed)])
+    records.push([line, Object.entries(record).map(trimmed).filter(isKept)])
   );
   for (const chunk of chunks) reader.add(chunk);
   reader.end();

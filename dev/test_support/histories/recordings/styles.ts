@@ -277,7 +277,8 @@ function replyOf(operation: Operation, style: RecordStyle): Reply {
     omitted: undefined,
     word: "OK",
     boolean: true,
-    count: 1,
+    // A count of 1 would claim that a deleted key existed.
+    count: operation.f === "delete" ? undefined : 1,
     record: { acknowledged: true },
   };
   return { report: "ok", result: acknowledgements[style.updates] };
