@@ -36,7 +36,8 @@ export class LineMarks {
 
   /** The `await` at which a module has been suspended for the longest time. */
   get topLevelWait(): SourceLocation | undefined {
-    return this.#awaits.values().next().value;
+    const [oldest] = this.#awaits;
+    return oldest;
   }
 
   /** Adds a stack frame to a log line that reports the value thrown last. */
