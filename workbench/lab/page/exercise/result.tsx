@@ -142,9 +142,11 @@ export function Result(
             {lineLink}
           </RunView>
         )}
-        {outcomes && state.flyIoFigures && (
-          <FlyIoPerformance stage={stage} figures={state.flyIoFigures} />
-        )}
+        {/* A failure's path needs the room, unless requests went unanswered. */}
+        {outcomes && state.flyIoFigures &&
+          (state.status !== "failed" ||
+            (state.flyIoFigures.answered ?? 1) < 1) &&
+          <FlyIoPerformance stage={stage} figures={state.flyIoFigures} />}
         {result?.figures && !hasFailedFlyIo && (
           <Performance
             stage={stage}

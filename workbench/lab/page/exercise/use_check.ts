@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { useEffect, useMemo } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import { type Stage } from "@glomers/exercises";
 import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
@@ -42,14 +42,17 @@ export function useCheck(
 ): Check {
   const workers = useMemo(() => new RunnerQueue(), []);
   const player = useMemo(() => new Player(), []);
-  const stageCheck = useMemo(() => {
-    const last = finished.get(stage);
-    return new StageCheck(
-      stage,
-      workers,
-      last && isLatest(last) ? last : undefined,
-    );
-  }, [stage]);
+  const last = useMemo(() => finished.get(stage), [stage]);
+  // Another tab's result may arrive after this screen has opened.
+  const restored = useRef<CheckState>();
+  const hasChecked = useRef(false);
+  if (!hasChecked.current) {
+    restored.current = last && isLatest(last) ? last : undefined;
+  }
+  const stageCheck = useMemo(
+    () => new StageCheck(stage, workers, restored.current),
+    [stage, restored.current],
+  );
   useWatched(stageCheck);
   useEffect(() => () => {
     stageCheck.stop();
@@ -66,7 +69,10 @@ export function useCheck(
     };
   }, [workers]);
   const actions = useMemo(() => ({
-    check: (source: ProgramSource) => void stageCheck.check(source),
+    check(source: ProgramSource) {
+      hasChecked.current = true;
+      stageCheck.check(source);
+    },
     stop: () => stageCheck.stop(),
     show: (seed: string) => void stageCheck.show(seed),
   }), [stageCheck]);
