@@ -121,6 +121,8 @@ export interface SweepPoint {
    */
   readonly median: number;
   readonly max: number;
+  /** Whether the latencies are times to become visible. */
+  readonly isStable: boolean;
 }
 
 /** The number of seeds to try for each value of the swept setting. */
@@ -172,6 +174,7 @@ export async function* sweep(
       answered: medianOf(({ answered }) => answered),
       median: medianOf(({ stable, latency }) => (stable ?? latency)?.median),
       max: medianOf(({ stable, latency }) => (stable ?? latency)?.max),
+      isStable: outcomes.some(({ measured }) => measured?.stable !== undefined),
     };
   }
 }

@@ -257,6 +257,8 @@ function conditionsOf(run: Partial<RunOptions>): string[] {
     ]),
     ...describeStandingFaults(run),
     ...capacity === undefined ? [] : [describeCapacity(capacity)],
+    // A search stores a failure both before and after shrinking it.
+    ...run.keepOps === undefined ? [] : ["shrunk"],
   ];
 }
 

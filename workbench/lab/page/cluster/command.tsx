@@ -83,7 +83,13 @@ export function CommandLine({ plan, subject, wordsOf }: {
       aria-label={`The command that repeats this ${subject}`}
     >
       <h2>On the command line</h2>
-      <code>{command}</code>
+      {/* A line may break only between words, and not at a flag's dashes. */}
+      <code>
+        {command.split(" ").flatMap((
+          word,
+          i,
+        ) => [i > 0 && " ", <span key={i}>{word}</span>])}
+      </code>
       <button
         type="button"
         class="link"

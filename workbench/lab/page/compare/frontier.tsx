@@ -8,7 +8,7 @@
 import { ticks } from "@glomers/viewer/text";
 import { challengesOf, published, targetsOf } from "@glomers/cluster/workloads";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type SweepPoint } from "../../run/sweep.ts";
+import { SEEDS, type SweepPoint } from "../../run/sweep.ts";
 
 const [WIDTH, HEIGHT] = [720, 380];
 const [LEFT, RIGHT, TOP, BOTTOM] = [56, 150, 16, 44];
@@ -42,73 +42,81 @@ export function Frontier({ points, run, setting }: {
   ).join(" ");
   return (
     <figure>
-      <svg
-        class="frontier"
-        viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
-        role="img"
-        aria-label="Messages per operation plotted against median latency. The table below lists the same data."
-      >
-        {ticks(0, right, 6).map((at) => (
-          <g key={at}>
-            <line class="grid" x1={x(at)} x2={x(at)} y1={TOP} y2={y(0)} />
-            <text class="tick" x={x(at)} y={y(0) + 16}>{at}</text>
-          </g>
-        ))}
-        {ticks(0, top, 5).map((at) => (
-          <g key={at}>
-            <line class="grid" x1={LEFT} x2={x(right)} y1={y(at)} y2={y(at)} />
-            <text class="tick end" x={LEFT - 8} y={y(at) + 4}>{at}</text>
-          </g>
-        ))}
-        <text class="name" x={x(right / 2)} y={HEIGHT - 6}>
-          median latency (ms)
-        </text>
-        <text class="name start" x={4} y={TOP - 4}>msgs/op</text>
-        {limits.map(({ challenge, median, msgsPerOp }) => (
-          <g key={challenge}>
-            <path
-              class="asked"
-              d={`M${x(0)},${y(msgsPerOp)}H${x(median)}V${y(0)}`}
-            />
-            <text class="label" x={x(median) + 4} y={y(msgsPerOp) + 4}>
-              {challenge} limit
-            </text>
-          </g>
-        ))}
-        {others.map((entry) => (
-          <g key={`${entry.author} ${entry.challenge}`}>
-            <path
-              class="other"
-              d={`M${x(entry.median)},${
-                y(entry.msgsPerOp) - 5
-              }l5,5l-5,5l-5,-5z`}
-            >
-              <title>{entry.note}</title>
-            </path>
-            <text
-              class="label"
-              x={x(entry.median) + 9}
-              y={y(entry.msgsPerOp) + 4}
-            >
-              {entry.author}, {entry.challenge}
-            </text>
-          </g>
-        ))}
-        <polyline class="line" points={path} />
-        {drawn.map(({ value, median, msgsPerOp, valid }) => (
-          <g key={value}>
-            <circle
-              class={valid === true ? "point" : "point wrong"}
-              cx={x(median)}
-              cy={y(msgsPerOp)}
-              r={4}
-            />
-            <text class="value" x={x(median) + 7} y={y(msgsPerOp) - 6}>
-              {value}
-            </text>
-          </g>
-        ))}
-      </svg>
+      <div class="scrolls">
+        <svg
+          class="frontier"
+          viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+          role="img"
+          aria-label="Messages per operation plotted against median latency. The table below lists the same data."
+        >
+          {ticks(0, right, 6).map((at) => (
+            <g key={at}>
+              <line class="grid" x1={x(at)} x2={x(at)} y1={TOP} y2={y(0)} />
+              <text class="tick" x={x(at)} y={y(0) + 16}>{at}</text>
+            </g>
+          ))}
+          {ticks(0, top, 5).map((at) => (
+            <g key={at}>
+              <line
+                class="grid"
+                x1={LEFT}
+                x2={x(right)}
+                y1={y(at)}
+                y2={y(at)}
+              />
+              <text class="tick end" x={LEFT - 8} y={y(at) + 4}>{at}</text>
+            </g>
+          ))}
+          <text class="name" x={x(right / 2)} y={HEIGHT - 6}>
+            median latency (ms)
+          </text>
+          <text class="name start" x={4} y={TOP - 4}>msgs/op</text>
+          {limits.map(({ challenge, median, msgsPerOp }) => (
+            <g key={challenge}>
+              <path
+                class="asked"
+                d={`M${x(0)},${y(msgsPerOp)}H${x(median)}V${y(0)}`}
+              />
+              <text class="label" x={x(median) + 4} y={y(msgsPerOp) + 4}>
+                {challenge} limit
+              </text>
+            </g>
+          ))}
+          {others.map((entry) => (
+            <g key={`${entry.author} ${entry.challenge}`}>
+              <path
+                class="other"
+                d={`M${x(entry.median)},${
+                  y(entry.msgsPerOp) - 5
+                }l5,5l-5,5l-5,-5z`}
+              >
+                <title>{entry.note}</title>
+              </path>
+              <text
+                class="label"
+                x={x(entry.median) + 9}
+                y={y(entry.msgsPerOp) + 4}
+              >
+                {entry.author}, {entry.challenge}
+              </text>
+            </g>
+          ))}
+          <polyline class="line" points={path} />
+          {drawn.map(({ value, median, msgsPerOp, valid }) => (
+            <g key={value}>
+              <circle
+                class={valid === true ? "point" : "point wrong"}
+                cx={x(median)}
+                cy={y(msgsPerOp)}
+                r={4}
+              />
+              <text class="value" x={x(median) + 7} y={y(msgsPerOp) - 6}>
+                {value}
+              </text>
+            </g>
+          ))}
+        </svg>
+      </div>
       <table>
         <thead>
           <tr>
@@ -144,6 +152,13 @@ export function Frontier({ points, run, setting }: {
           ))}
         </tbody>
       </table>
+      <figcaption class="soft">
+        {points.some(({ isStable }) => isStable)
+          ? "The median and the maximum are of the time until a value appears in every read. Few reads make them imprecise."
+          : "The median and the maximum are of the time from a request to its reply."}
+        {" "}
+        Each figure is the median of {SEEDS} runs.
+      </figcaption>
     </figure>
   );
 }

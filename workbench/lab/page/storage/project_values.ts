@@ -65,6 +65,11 @@ export class ProjectValues extends Values {
     return change ? change.value : this.#saved[key];
   }
 
+  /** Returns the project's version of a value, whatever this tab has changed. */
+  saved(key: string): string | undefined {
+    return this.#saved[key];
+  }
+
   set(key: string, value: string | undefined): void {
     if (value === this.get(key)) return;
     const { replaces = [this.#stored(key)] } = this.#changes.get(key) ?? {};

@@ -53,7 +53,7 @@ function ProjectWarnings({ values }: { readonly values: ProjectValues }) {
         </p>
       )}
       {conflicts.map((key) => (
-        <p key={key} class="error-message" role="alert">
+        <div key={key} class="error-message" role="alert">
           This page's version of {answerFile(exerciseOfKey(key)!)}{" "}
           is not saved, because {folder} has a different one.{" "}
           <button
@@ -71,7 +71,11 @@ function ProjectWarnings({ values }: { readonly values: ProjectValues }) {
           >
             discard this page's version
           </button>.
-        </p>
+          <details>
+            <summary>Show the file's version</summary>
+            <pre>{values.saved(key) ?? "The file is the unedited starter."}</pre>
+          </details>
+        </div>
       ))}
     </>
   );

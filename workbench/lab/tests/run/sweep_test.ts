@@ -56,7 +56,13 @@ Deno.test("sweep: a point is the median of its seeds and is invalid if any seed 
   const points = await Array.fromAsync(
     sweep(run, { name: "latency", values: "5, 6" }, measure),
   );
-  const figures = { msgsPerOp: 2, answered: 0.5, median: 20, max: 200 };
+  const figures = {
+    msgsPerOp: 2,
+    answered: 0.5,
+    median: 20,
+    max: 200,
+    isStable: false,
+  };
   assert.deepEqual(points, [
     { value: "5", valid: false, ...figures },
     { value: "6", valid: true, ...figures },

@@ -46,6 +46,9 @@ const service = Facet.define<Remote<LanguageQueries>>();
 /** The pause in typing after which the text is checked, in ms. */
 const CHECK_DELAY = 400;
 
+/** The shortest time between two attempts to load the service, in ms. */
+const RETRY_DELAY = 3000;
+
 /** The text before the cursor that opens the completions. */
 const TRIGGER = /[A-Za-z_$#][\w$]*|\.|[\s([]["']/;
 
@@ -59,7 +62,10 @@ export function languageSupport(sourceOf: SourceOf): Extension {
     isRequested = true;
     connect().then(
       (language) => featuresOf(language, sourceOf),
-      failureNotice,
+      (error) => {
+        setTimeout(() => isRequested = false, RETRY_DELAY);
+        return failureNotice(error);
+      },
     ).then((extension) => {
       view.dispatch({ effects: features.reconfigure(extension) });
       const { doc, selection } = view.state;
@@ -72,7 +78,7 @@ export function languageSupport(sourceOf: SourceOf): Extension {
   };
   return [
     features.of([]),
-    EditorView.domEventObservers({ focus: load, mousemove: load }),
+    EditorView.domEventObservers({ focus: load, mousemove: load, keyup: load }),
     autocompletion({
       override: [(context) => {
         if (!context.explicit && !context.matchBefore(TRIGGER)) return null;
@@ -93,7 +99,7 @@ export function languageSupport(sourceOf: SourceOf): Extension {
 function failureNotice({ message }: Error): Extension {
   const dom = renderParagraph(
     "Type information could not be loaded, but your program still runs. " +
-      `Reload the page to try again. ${message}`,
+      `The editor tries again as you use it. ${message}`,
   );
   dom.role = "status";
   return showPanel.of(() => ({ dom }));

@@ -118,6 +118,9 @@ testPage("files: work outlasts a stopped server", async (t) => {
     await lab.start();
     await warning(page, "has a different one").waitFor();
     assert.equal(lab.read("echo.ts"), "// on disk");
+    await page.getByText("Show the file's version").click();
+    await page.locator(".error-message pre", { hasText: "// on disk" })
+      .waitFor();
     await button(page, "Replace the file").click();
     await lab.seeSaved("echo.ts", "// in the page");
   });
