@@ -30,7 +30,7 @@ export const BEHAVIORS = {
   "throw-on-load": { verdict: invalid("error", QUOTED) },
   "throw-on-init": { verdict: invalid("exception", QUOTED) },
   "throw-on-request": {
-    verdict: invalid("never-ok", QUOTED),
+    verdict: invalid("exception", QUOTED),
     flags: "--fail-on-exception",
   },
   "throw-in-background": {

@@ -108,6 +108,8 @@ testRun(
       page.getByRole("region", { name })
     );
     const program = (side: Locator) => side.getByRole("combobox");
+    // Tests share tabs, and a selected program would open with an earlier draft.
+    await page.evaluate("localStorage.clear()");
     await openSettings(page);
     await button(page, "Compare with another program or setting").click();
 
