@@ -90,7 +90,7 @@ function expectedRecords(body: string, delimiter: string): unknown[] {
       if (text === "" && name !== "value") return [];
       return [[name, new CellReader(name, delimiter).convert(text, line)]];
     });
-    if (!isBlank) records.push([line, fields]);
+    if (!isBlank) records.push([line, fields.filter(isKept)]);
     line += row.join("").split("\n").length;
   }
   return records;

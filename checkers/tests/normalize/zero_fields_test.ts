@@ -94,3 +94,15 @@ Deno.test("monotonic: an unset input and output do not hide the value", () => {
   }));
   assert.equal(check(records as Op[], "monotonic").valid, false);
 });
+
+Deno.test("cas-register: an unset field does not turn a success into a refusal", () => {
+  const records = (expected: number) =>
+    ([["write", 1], ["cas", [expected, 2]]] as const).flatMap(([f, value]) => [
+      { process: 0, type: "invoke", f, value, data: 0 },
+      { process: 0, type: "ok", f, data: 0 },
+    ]) as unknown as Op[];
+  assert.throws(() => check(records(9), "cas-register"), /ignore=data/);
+  const options = { map: ["ignore=data"] };
+  assert.equal(check(records(9), "cas-register", options).valid, false);
+  assert.equal(check(records(1), "cas-register", options).valid, true);
+});

@@ -126,6 +126,13 @@ function displacedIn(
   if (hasArgument && role === "input" && isWhole) add(request, "value");
   if (kind === "update") {
     if (role === "value" && !isWhole) add(request, "input");
+    // A completion without a value would repeat the argument, but 0 refuses it.
+    const isRenamed = fieldOf(request, role) !== fieldOf(response, role);
+    if (
+      role === "value" && isRenamed && operation.schema.result === "decision"
+    ) {
+      add(request, "value");
+    }
   } else if (role === "output") {
     if (isWhole || !sameJson(request.value, response.value)) {
       add(response, "value");
