@@ -7,7 +7,7 @@ import { findingsOf } from "../findings/from_prose.ts";
 import { type CheckResult } from "../findings/result.ts";
 import { unknownResult } from "../findings/unknown_result.ts";
 import { HistoryError } from "../reading/formats/format.ts";
-import { checkers } from "../reading/models/by_name.ts";
+import { knownModel } from "../reading/models/by_name.ts";
 import { type Checker } from "../reading/models/definition.ts";
 import { type InterpretedHistory } from "../reading/normalize/records/interpret.ts";
 import { type Contents } from "./contents.ts";
@@ -34,19 +34,22 @@ const RIVALS: Readonly<Record<string, Rival>> = {
 
 /** Returns an inferred model that asks instead of passing what its rival does not. */
 export function withRival(inferred: Checker, contents: Contents): Checker {
-  const { name, readsAlike, isStricter } = RIVALS[inferred.name] ?? {};
-  const rival = checkers.find((model) => model.name === name);
+  const { name = "", readsAlike, isStricter } = RIVALS[inferred.name] ?? {};
+  const rival = knownModel(name);
   if (rival === undefined) return inferred;
   return {
     ...inferred,
     check(history, options) {
-      const other = readsAlike
-        ? rival.check(history, {})
-        : resultOf(rival, contents.recording);
-      if (isStricter && other?.valid === true) return other;
+      const checkRival = (): CheckResult | undefined =>
+        readsAlike
+          ? rival.check(history, {})
+          : resultOf(rival, contents.recording);
+      const stricter = isStricter ? checkRival() : undefined;
+      if (stricter?.valid === true) return stricter;
       const result = inferred.check(history, options);
-      return result.valid !== true || other === undefined ||
-          other.valid === true
+      if (result.valid !== true) return result;
+      const other = stricter ?? checkRival();
+      return other === undefined || other.valid === true
         ? result
         : question(inferred, rival, other);
     },

@@ -132,7 +132,7 @@ function registerOperation(call: Call): RegisterOperation | undefined {
 const json = (value: unknown) => canonicalJson(value ?? null);
 
 /** Checks whether an operation failed because of the state that it found. */
-export const isRefusal = (outcome: Outcome): boolean =>
+export const failedOnState = (outcome: Outcome): boolean =>
   failedBecause(outcome, ErrorCode.keyDoesNotExist) ||
   failedBecause(outcome, ErrorCode.preconditionFailed);
 
