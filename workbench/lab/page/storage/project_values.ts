@@ -66,19 +66,19 @@ export class ProjectValues extends Values {
   }
 
   /** Returns the project's version of a value, whatever this tab has changed. */
-  saved(key: string): string | undefined {
-    return this.#saved[key];
+  stored(key: string): string | null {
+    return this.#saved[key] ?? null;
   }
 
   set(key: string, value: string | undefined): void {
     if (value === this.get(key)) return;
-    const { replaces = [this.#stored(key)] } = this.#changes.get(key) ?? {};
+    const { replaces = [this.stored(key)] } = this.#changes.get(key) ?? {};
     this.#submit({ key, value, replaces });
   }
 
   /** Resolves a conflict in favor of this tab's version. */
   overwrite(key: string): void {
-    this.#submit({ key, value: this.get(key), replaces: [this.#stored(key)] });
+    this.#submit({ key, value: this.get(key), replaces: [this.stored(key)] });
   }
 
   /** Resolves a conflict in favor of the project's version. */
@@ -128,7 +128,7 @@ export class ProjectValues extends Values {
     if (change === undefined || this.#isConflict(change)) return;
     const { value } = change;
     if (value === this.#saved[key]) return this.#drop(key);
-    const stored = this.#stored(key);
+    const stored = this.stored(key);
     const seen = change.replaces.includes(stored) ? stored : change.replaces[0];
     // The value may be saved even if no reply arrives.
     this.#changes.set(key, { key, value, replaces: [seen, value ?? null] });
@@ -161,11 +161,7 @@ export class ProjectValues extends Values {
 
   #isConflict({ key, value, replaces }: Change): boolean {
     return exerciseOfKey(key) !== undefined && value !== this.#saved[key] &&
-      !replaces.includes(this.#stored(key));
-  }
-
-  #stored(key: string): string | null {
-    return this.#saved[key] ?? null;
+      !replaces.includes(this.stored(key));
   }
 
   #submit(change: Change): void {

@@ -73,7 +73,7 @@ function ProjectWarnings({ values }: { readonly values: ProjectValues }) {
           </button>.
           <details>
             <summary>Show the file's version</summary>
-            <pre>{values.saved(key) ?? "The file is the unedited starter."}</pre>
+            <pre>{values.stored(key) ?? "The file is the unedited starter."}</pre>
           </details>
         </div>
       ))}
