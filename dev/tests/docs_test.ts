@@ -2,6 +2,7 @@
  * Checks the tables, code, commands and links in the docs against the product.
  */
 import assert from "node:assert/strict";
+import { offered } from "@glomers/flags";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { brokenLinks } from "./links.ts";
 import { formatFindings } from "@glomers/checkers/findings";
@@ -151,10 +152,10 @@ Deno.test("docs: the generated lists of flags and workloads are up to date", asy
   );
   const stale = found.filter(({ isStale }) => isStale).map(({ path }) => path);
   assert.deepEqual(stale, [], "Run ./run.sh doc --update.");
-  // Every flag of `test` and `simulate` must be listed.
+  // Every flag that `test` and `simulate` offer must be listed.
   const documented = found.map(({ text }) => text).join("");
   for (const { flags } of [testCommand.syntax, simulateSyntax]) {
-    for (const [key, { alias }] of Object.entries(flags)) {
+    for (const [key, { alias }] of offered(flags)) {
       const name = alias ?? key;
       assert.match(
         documented,

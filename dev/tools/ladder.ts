@@ -126,7 +126,7 @@ export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
     ..."--node-count 3 --concurrency 2n --rate 100 --time-limit 20".split(" "),
     ..."--latency 20 --latency-dist exponential".split(" "),
     ..."--p-loss 0.05 --p-duplicate 0.05 --clock-skew 1000".split(" "),
-    ...`--nemesis ${faults} --nemesis-interval 4 --nemesis-schedule random`
+    ...`--nemesis ${faults} --nemesis-interval 4`
       .split(" "),
     "--consistency-models",
     model,

@@ -171,7 +171,7 @@ const PARAMETERS: readonly Parameter[] = [
 ];
 
 /** The fault interval and the duration of every run, in seconds. */
-const COMMON = "--nemesis-interval 4 --nemesis-schedule random --time-limit 20";
+const COMMON = "--nemesis-interval 4 --time-limit 20";
 
 /**
  * A cell of the results table, representing one solution at one value of a

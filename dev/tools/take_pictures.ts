@@ -31,8 +31,7 @@ const pictures: Readonly<Record<string, Picture>> = {
   "lost_value": {
     program: forgetful,
     flags: "-w broadcast --node-count 5 --rate 10 --time-limit 8" +
-      " --latency 80 --nemesis partition --nemesis-interval 2" +
-      " --nemesis-schedule random",
+      " --latency 80 --nemesis partition --nemesis-interval 2",
   },
 };
 

@@ -6,7 +6,7 @@
 import { fillLines } from "@glomers/common";
 import { type Command, formatFlag, helpFlag } from "./arguments.ts";
 import { calledAs } from "./called_as.ts";
-import { type Flag, type Flags, type UsageError } from "./flags.ts";
+import { type Flag, type Flags, offered, type UsageError } from "./flags.ts";
 
 /** Returns the default of a flag as its help shows it, or an empty string. */
 export const defaultOf = (flag: Flag<unknown>): string =>
@@ -25,7 +25,7 @@ export function usage(command: Command): string {
   const groups = Object.entries(command.flagGroups ?? {});
   const rest = groups.length === 0 ? "Flags" : "Other flags";
   const flagsByTitle = Map.groupBy(
-    Object.entries({ ...command.flags, ...helpFlag }),
+    offered({ ...command.flags, ...helpFlag }),
     ([name]) => groups.find(([, names]) => names.includes(name))?.[0] ?? rest,
   );
   return [
@@ -102,7 +102,7 @@ const wrap = (text: string, width: number): string[] =>
 
 /** Formats flags as a Markdown list, with descriptions and defaults. */
 export function formatFlagList(flags: Flags): string {
-  return Object.entries(flags).map(([name, flag]) => {
+  return offered(flags).map(([name, flag]) => {
     const text = defaultOf(flag);
     const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
     const see = flag.see === undefined ? "" : `; see ${flag.see}`;

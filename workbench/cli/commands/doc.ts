@@ -19,7 +19,7 @@ import {
   defaultOf,
   formatFlagList,
 } from "@glomers/flags/command";
-import { type Flags, toggle, UsageError } from "@glomers/flags";
+import { type Flags, offered, toggle, UsageError } from "@glomers/flags";
 import { reportFlags } from "../terminal/output.ts";
 import { challengeFlags } from "./challenges/flags.ts";
 import { modelParts } from "./doc_models.ts";
@@ -135,7 +135,7 @@ function flagsBeyond(flags: Flags, listed: Flags): string {
   const isListed = (name: string, { help }: Flags[string]) =>
     listed[name]?.help === help;
   const repeated = Map.groupBy(
-    Object.entries(filterFlags(flags, isListed)),
+    offered(filterFlags(flags, isListed)),
     ([name, flag]) =>
       defaultOf(flag) === defaultOf(listed[name]) ? undefined : defaultOf(flag),
   );

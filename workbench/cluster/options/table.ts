@@ -199,19 +199,21 @@ export const OPTION_TABLE = {
     }),
     fuzz: { default: "probing", isRandomOnly: true },
   }),
+  /** Files that predate this option imply `random`. See `withAbsentOptions`. */
   nemesisSchedule: option({
     name: "nemesis-schedule",
     role: "technique",
     group: "Faults",
     requires: ["nemesis"],
-    flag: oneOf<NemesisSchedule>(["guaranteed", "random"], {
-      value: "NAME",
-      help:
-        "with `guaranteed`, every kind of fault happens, however short the " +
-        "run; `random` repeats the faults that a seed had in earlier releases",
-      see: "[faults](#faults)",
-      default: "guaranteed",
-    }),
+    flag: {
+      ...oneOf<NemesisSchedule>(["guaranteed", "random"], {
+        value: "NAME",
+        help: "with `guaranteed`, every kind of fault happens, however short " +
+          "the run; `random` repeats the faults of a run from an early release",
+        default: "guaranteed",
+      }),
+      isDeprecated: true,
+    },
     fuzz: { isRandomOnly: true },
   }),
   delivery: option({
@@ -657,10 +659,13 @@ export const OPTION_TABLE = {
     role: "replay",
     group: "Shrinking and replay",
     needsVirtualTime: true,
-    flag: toggle(
-      "with `--timing maelstrom`, do not let the seed choose the order of " +
-        "handlers, so that a command from version 1.5 repeats its run",
-    ),
+    flag: {
+      ...toggle(
+        "with `--timing maelstrom`, do not let the seed choose the order of " +
+          "handlers, so that a run from version 1.5 repeats",
+      ),
+      isDeprecated: true,
+    },
   }),
   endsAtRecovery: option({
     name: "end-at-recovery",

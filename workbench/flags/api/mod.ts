@@ -13,6 +13,7 @@ export {
   list,
   number,
   numberOr,
+  offered,
   oneOf,
   optional,
   ranges,

@@ -4,7 +4,7 @@
  * @module
  */
 import { challenges, label } from "@glomers/cluster/workloads";
-import { type Flags } from "@glomers/flags";
+import { type Flags, offered } from "@glomers/flags";
 import { helpFlag } from "@glomers/flags/command";
 import { type CommandTable } from "../../dispatch/command_entry.ts";
 import { stageIds } from "../exercises/select_stage.ts";
@@ -60,7 +60,7 @@ async function numberedCandidates(
 }
 
 function flagCandidates(flags: Flags): FlagCandidates[] {
-  return Object.entries({ ...flags, ...helpFlag }).map(([name, flag]) => ({
+  return offered({ ...flags, ...helpFlag }).map(([name, flag]) => ({
     spellings: [
       `--${flag.alias ?? name}`,
       ...flag.short === undefined ? [] : [`-${flag.short}`],
