@@ -76,7 +76,7 @@ const damages: Readonly<Record<string, Change>> = {
     project.editManifest({ inputs: {} }),
   "a manifest without outputs": (project) =>
     project.editManifest({ outputs: {} }),
-  "an upgrade of Deno": (project) => project.editManifest({ deno: "2.0.0" }),
+  "an upgrade of Deno": (project) => project.editManifest({ deno: "2.1.4" }),
 };
 
 Deno.test(
