@@ -11,8 +11,7 @@ import { projectTemplate } from "@glomers/bundles/project-template";
 import { type Language } from "./languages.ts";
 import { Project } from "./project.ts";
 import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";
-import { pathToFileURL } from "node:url";
-import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
+import { TESTING_URL } from "./testing_import.ts";
 
 const ECHO_TEST = `import { fuzz } from "glomers/testing";
 
@@ -47,9 +46,8 @@ export function createProject(root: string, language: Language): Project {
 
 /** Adds a test for `deno test`, which imports the fuzzer from this installation. */
 function addTest(files: Map<string, string>): void {
-  const entry = IS_PACKAGE ? "dist/bin/testing.js" : "workbench/testing.ts";
   const config = JSON.parse(files.get("deno.json")!);
-  config.imports["glomers/testing"] = pathToFileURL(INSTALLATION + entry).href;
+  config.imports["glomers/testing"] = TESTING_URL;
   config.tasks = { test: "deno test --allow-read --no-check" };
   files.set("deno.json", `${JSON.stringify(config, null, 2)}\n`);
   files.set("echo_test.ts", ECHO_TEST);

@@ -204,19 +204,23 @@ function conclude(
   return 1;
 }
 
-/** Saves an outcome. A pass at fly.io's level never replaces a strict pass. */
+/**
+ * Saves an outcome, which supersedes the lab's last result. A pass at fly.io's
+ * level never replaces a strict pass.
+ */
 function saveOutcome(
   project: Project,
   { id }: Stage,
   level: Level | undefined,
   passed: boolean,
 ): void {
-  const cleared = { failing: undefined, realTime: undefined };
+  const superseded = { labResult: undefined };
+  const cleared = { ...superseded, failing: undefined, realTime: undefined };
   if (level === "strict") {
     project.record(id, { passed: true, ...cleared });
   } else if (level === "fly.io" && project.levelOf(id) !== "strict") {
     project.record(id, { passedFlyIo: true, ...cleared });
-  } else if (!passed) project.record(id, { failing: true });
+  } else if (!passed) project.record(id, { ...superseded, failing: true });
 }
 
 /** Saves the figures of fly.io's test, which the next check shows beside its own. */

@@ -40,7 +40,9 @@ export function withStageFlags(
   if (new Set(given.textsOf("workload")).size > 1) {
     throw new UsageError(`stage ${stage.id} has its own workload; remove -w`);
   }
-  const notes = [`Stage ${stage.id} supplies these defaults: ${flags}`];
+  const notes = [
+    `Stage ${stage.id} supplies these flags, unless you pass them: ${flags}`,
+  ];
   return { selection, words, notes };
 }
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { projectTemplate } from "@glomers/bundles/project-template";
 import { exercises } from "@glomers/exercises";
 import { needs } from "@glomers/test-support";
-import { folderWith } from "@glomers/test-support/system";
+import { folderWith, Learner } from "@glomers/test-support/system";
 import { findLabProject, LabProject } from "../../project/lab_project.ts";
 import { Project } from "../../project/project.ts";
 
@@ -107,3 +107,18 @@ Deno.test("lab project: stale progress takes nothing back", () => {
     failing: true,
   });
 });
+
+Deno.test(
+  "lab project: a check in the terminal supersedes that stage's result",
+  needs("slow"),
+  async () => {
+    using learner = new Learner("typescript");
+    const labResult = { digest: "a", headline: "Failed" };
+    for (const id of ["1", "2"]) learner.project.record(id, { labResult });
+    learner.solve("echo.ts");
+    const { code, text } = await learner.glomers("1");
+    assert.equal(code, 0, text);
+    assert.equal(learner.project.progressOf("1").labResult, undefined);
+    assert.deepEqual(learner.project.progressOf("2").labResult, labResult);
+  },
+);

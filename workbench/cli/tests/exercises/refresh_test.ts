@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { TESTING_URL } from "../../project/testing_import.ts";
 import { findLibraries, isRefreshable } from "@glomers/bundles/library-files";
 import { projectTemplate } from "@glomers/bundles/project-template";
 import {
@@ -82,4 +83,25 @@ Deno.test("refresh: a new project is up to date, and another src/lib.rs is not o
   using foreign = folderWith({ "src/lib.rs": "pub fn mine() {}" });
   assert.deepEqual(findLibraries(fresh.path).map(isRefreshable), [false]);
   assert.deepEqual(findLibraries(foreign.path)[0].edited, ["lib.rs"]);
+});
+
+Deno.test("refresh: the tests follow the installation, unless the user chose one", async () => {
+  const configWith = (url: string): string =>
+    `// Mine.\n{ "imports": { "glomers/testing": "${url}" } }\n`;
+  const chosen = "../glomers/workbench/testing.ts";
+  for (
+    const [before, after] of [
+      ["file:///old/workbench/testing.ts", TESTING_URL],
+      [chosen, chosen],
+    ]
+  ) {
+    using folder = folderWith({
+      ...Object.fromEntries(projectTemplate("typescript")),
+      "deno.json": configWith(before),
+    });
+    const { code, out } = await glomers("refresh", folder.path);
+    assert.equal(code, 0);
+    assert.equal(textOf(folder.path, "deno.json"), configWith(after));
+    assert.equal(out.includes("deno.json"), before !== after);
+  }
 });

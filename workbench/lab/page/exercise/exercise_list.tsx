@@ -73,7 +73,7 @@ function WorkLocation() {
   const { folder, problem, hasUnsaved } = projectValues;
   return (
     <p class="location soft">
-      Your work is saved in{" "}
+      From your first change on, your work is saved in{" "}
       <code>{folder}</code>, where you can also edit and check it without the
       lab.{" "}
       {problem !== undefined && !hasUnsaved && (
