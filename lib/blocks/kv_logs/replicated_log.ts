@@ -320,7 +320,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     for (let missed = 0;;) {
       const first = Math.ceil(this.length / SEGMENT_SLOTS);
       const indices = range(first, first + windowSize(missed, true));
-      const found = await this.#segments.readMany(indices);
+      // No segment replaces the rest of the current one, so read that meanwhile.
+      const [found] = await Promise.all([
+        this.#segments.readMany(indices),
+        this.length % SEGMENT_SLOTS > 0 &&
+        this.#readSlots(first * SEGMENT_SLOTS),
+      ]);
       for (const [index, segment] of found) {
         if (segment === null || !this.options.accepts(segment)) continue;
         const start = index * SEGMENT_SLOTS;
