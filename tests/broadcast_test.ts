@@ -50,10 +50,17 @@ Deno.test("broadcast: every acknowledged value reaches every node and appears on
       })
     ) {
       const values: number[] = [];
+      const unanswered: number[] = [];
       await underFaults(cluster, ALL_BUT_KILLS, async (id, message) => {
         values.push(message);
-        await cluster.request(id, { type: "broadcast", message });
+        const reply = await cluster.submit(id, { type: "broadcast", message })
+          .first();
+        if (reply === undefined) unanswered.push(message);
+        else assert.equal(reply.type, "broadcast_ok");
       });
+      // A durable node cannot reply while a fault keeps it from lin-kv.
+      const mayMiss = args.includes("--no-durable") ? 0 : values.length / 4;
+      assert.ok(unanswered.length <= mayMiss, `${unanswered}`);
       for (const id of cluster.ids) {
         assert.deepEqual(await read(cluster, id), values);
       }
