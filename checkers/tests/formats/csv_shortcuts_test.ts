@@ -51,9 +51,10 @@ function outcomeOf(read: () => unknown): unknown {
   }
 }
 
-const trimmed = (
-  [name, value]: [string, unknown],
-): unknown[] => [name, typeof value === "string" ? value.trim() : value];
+/** A quoted cell with spaces stays text, so numbers and blanks are compared as text. */
+function trimmed([name, value]: unknown[]): unknown[] {
+  return [name, `${value ?? ""}`.trim()];
+}
 
 /** A cell of only spaces is empty once it is trimmed. */
 const isKept = ([name, value]: unknown[]): boolean =>
@@ -90,7 +91,7 @@ function expectedRecords(body: string, delimiter: string): unknown[] {
       if (text === "" && name !== "value") return [];
       return [[name, new CellReader(name, delimiter).convert(text, line)]];
     });
-    if (!isBlank) records.push([line, fields.filter(isKept)]);
+    if (!isBlank) records.push([line, fields.map(trimmed).filter(isKept)]);
     line += row.join("").split("\n").length;
   }
   return records;
