@@ -73,7 +73,11 @@ for (const row of OPTION_ROWS) {
     const help = usage(simulateSyntax).split("\n\n").find((section) =>
       section.startsWith(`${row.group}:`)
     );
-    assert.ok(help?.includes(`--${flag.alias ?? name}`), "help");
+    assert.equal(
+      help?.includes(`--${flag.alias ?? name}`),
+      !flag.isDeprecated,
+      "help",
+    );
 
     assert.deepEqual(parseRun(wordsFor(run)), run, "replay command or URL");
 
