@@ -18,7 +18,7 @@ export const TESTING_URL: string = pathToFileURL(
 const ENTRY = /("glomers\/testing"\s*:\s*)"file:[^"]*"/;
 
 /** Points the entry to this installation, and returns whether that changed it. */
-export function repointTestingImport(root: string): boolean {
+export function updateTestingImport(root: string): boolean {
   const path = join(root, "deno.json");
   if (!existsSync(path)) return false;
   const before = readFileSync(path, "utf8");

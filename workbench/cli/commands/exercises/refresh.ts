@@ -19,7 +19,7 @@ import {
 import { messageOf } from "@glomers/maelstrom/basics";
 import { inform } from "@glomers/terminal";
 import { findProjectRoot } from "../../project/find_project.ts";
-import { repointTestingImport } from "../../project/testing_import.ts";
+import { updateTestingImport } from "../../project/testing_import.ts";
 import { WORKFLOW_FILE } from "../../project/workflow.ts";
 
 const syntax: Command = {
@@ -65,7 +65,7 @@ function run(args: readonly string[]): number {
         counted(count, "file")
       }.`,
   );
-  if (repointTestingImport(root)) {
+  if (updateTestingImport(root)) {
     inform("deno.json now imports glomers/testing from this installation.");
   }
   if (count > 0 && existsSync(join(root, WORKFLOW_FILE))) {
