@@ -138,7 +138,8 @@ const [, readmeSweep] = /^\.\/run\.sh sweep (.*)/m.exec(
 )!;
 const { signal } = new AbortController();
 await photographSweep(
-  await sweepWith(readmeSweep, { signal }),
+  // The quotes around a placeholder are for the shell.
+  await sweepWith(readmeSweep.replaceAll('"', ""), { signal }),
   ["msgs_per_op", "stable_median_ms"],
   "sweep",
 );
