@@ -58,7 +58,10 @@ for (const [name, program, flags] of subjects) {
     needs("slow"),
     async () => {
       let steps = 0;
-      for (let number = 1; number <= sized({ quick: 3, full: 100 }); number++) {
+      // Kafka's run 57 releases two messages for one instant, and run 70 delays
+      // both copies of a duplicate.
+      const all = Array.from({ length: 100 }, (_, i) => i + 1);
+      for (const number of sized({ quick: [1, 57, 70], full: all })) {
         const { run, faultPlan } = drawJob(
           spaceOf(flags),
           `replay/${number}`,
