@@ -15,8 +15,23 @@ const STACK_DEPTH = 24;
 /** The number of unanswered requests whose lines are kept. */
 const MAX_REQUESTS = 10_000;
 
+/** Captures the stack, which V8 formats only once it is read. */
+function captureStack(): Error {
+  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
+  Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
+  const error = new Error();
+  Reflect.set(Error, "stackTraceLimit", limit);
+  return error;
+}
+
+/** The call that registered a handler, and its line once that has been needed. */
+interface Registration {
+  readonly trace: Error;
+  found?: { readonly location: SourceLocation | undefined };
+}
+
 export class HandlerLocations {
-  readonly #handlers = new Map<string, SourceLocation | undefined>();
+  readonly #handlers = new Map<string, Registration>();
   readonly #requests = new Map<number, SourceLocation | undefined>();
 
   /**
@@ -30,10 +45,10 @@ export class HandlerLocations {
 
   /** Returns the line of the program that led to this call, if there is one. */
   caller(): SourceLocation | undefined {
-    const limit: unknown = Reflect.get(Error, "stackTraceLimit");
-    Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
-    const { stack } = new Error();
-    Reflect.set(Error, "stackTraceLimit", limit);
+    return this.#locate(captureStack());
+  }
+
+  #locate({ stack }: Error): SourceLocation | undefined {
     const frames = this.mapPaths(`${stack}`).split("\n");
     if (this.files === undefined) {
       // The innermost frames are those of this module.
@@ -78,16 +93,26 @@ export class HandlerLocations {
       "serve",
       (name, handlers) => Object.keys(workloads[name] ?? handlers ?? {}),
     );
-    watch("onInit", () => this.#handlers.get("init") ? [] : ["init"]);
+    watch("onInit", () => this.#handlerOf("init") ? [] : ["init"]);
   }
 
   #register(types: readonly string[]): void {
-    const call = this.caller();
-    for (const type of types) {
+    const trace = captureStack();
+    for (const type of types) this.#handlers.set(type, { trace });
+  }
+
+  /** Finds the line on demand, because reading every stack triples a node's start. */
+  #handlerOf(type: string): SourceLocation | undefined {
+    const registration = this.#handlers.get(type);
+    if (registration === undefined) return undefined;
+    if (registration.found === undefined) {
+      const call = this.#locate(registration.trace);
       const line = call &&
         this.files?.get(call.file)?.handlerLines.get(`${call.line} ${type}`);
-      this.#handlers.set(type, call && { ...call, line: line ?? call.line });
+      const location = call && { ...call, line: line ?? call.line };
+      registration.found = { location };
     }
+    return registration.found.location;
   }
 
   /** Remembers the line that waits for the reply to a request. */
@@ -100,7 +125,7 @@ export class HandlerLocations {
 
   /** Returns the line of a message's handler, or that of a reply's request. */
   take({ type, in_reply_to }: Body): SourceLocation | undefined {
-    if (in_reply_to === undefined) return this.#handlers.get(type);
+    if (in_reply_to === undefined) return this.#handlerOf(type);
     const location = this.#requests.get(in_reply_to);
     this.#requests.delete(in_reply_to);
     return location;
