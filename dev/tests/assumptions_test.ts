@@ -1,6 +1,7 @@
 /** Tests that dev/assumptions.md classifies every note of `check`. */
 import assert from "node:assert/strict";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { needs } from "@glomers/test-support";
 import { filesBelow } from "@glomers/test-support/system";
 import { notesIn } from "../tools/find_notes.ts";
 
@@ -24,7 +25,7 @@ function mismatches(
   ];
 }
 
-Deno.test("assumptions: every note is classified", () => {
+Deno.test("assumptions: every note is classified", needs("slow"), () => {
   const entries = Map.groupBy(
     read("dev/assumptions.md").matchAll(/^(\S+\.ts): (.+)$/gm),
     ([, path]) => path.startsWith("workbench/") ? path : `checkers/${path}`,

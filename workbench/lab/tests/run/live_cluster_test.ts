@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../run/live_cluster.ts";
 import { liveCaption, withoutLoneWords } from "../../run/live_caption.ts";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, needs } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -143,14 +143,18 @@ Deno.test("live cluster: clients wait while all nodes are down and resume after 
   assert.equal(live.latest?.node, "n3");
 });
 
-Deno.test("live cluster: its state does not keep growing", async () => {
-  const live = new LiveCluster();
-  await live.pass(60_000);
-  const size = () => JSON.stringify([live.moment(), live.shape()]).length;
-  const before = size();
-  await live.pass(100_000);
-  assert.ok(size() < 2 * before);
-});
+Deno.test(
+  "live cluster: its state does not keep growing",
+  needs("slow"),
+  async () => {
+    const live = new LiveCluster();
+    await live.pass(60_000);
+    const size = () => JSON.stringify([live.moment(), live.shape()]).length;
+    const before = size();
+    await live.pass(100_000);
+    assert.ok(size() < 2 * before);
+  },
+);
 
 Deno.test("a title can wrap only between groups of words", () => {
   const groupSizes = (title: string): number[] =>
