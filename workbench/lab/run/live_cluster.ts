@@ -161,8 +161,7 @@ export class LiveCluster {
       .map((node) =>
         [
           node,
-          this.#values.filter((value) => this.#slotOf(value, node) === "lacks")
-            .length,
+          this.#values.filter((value) => this.#lacks(value, node)).length,
         ] as const
       )
       .filter(([, count]) => count > 0)
@@ -387,13 +386,17 @@ export class LiveCluster {
     }
   }
 
-  #slotOf({ value, at, known }: Value, node: string): Slot {
-    if (known.has(node)) {
-      const hasAll = this.nodes.every((id) =>
-        this.#down.has(id) || known.has(id)
-      );
-      return hasAll ? "all" : "has";
-    }
+  #slotOf(value: Value, node: string): Slot {
+    const { known } = value;
+    if (!known.has(node)) return this.#lacks(value, node) ? "lacks" : "none";
+    const hasAll = this.nodes.every((id) =>
+      this.#down.has(id) || known.has(id)
+    );
+    return hasAll ? "all" : "has";
+  }
+
+  #lacks({ value, at, known }: Value, node: string): boolean {
+    if (known.has(node)) return false;
     const soon = at + 2 * STEP;
     // Only the original broadcast is treated as in flight. A value that is
     // being resent is shown as missing until it arrives.
@@ -405,7 +408,7 @@ export class LiveCluster {
     const isGone = this.isGossipOn && known.size === 0;
     // Do not mark a new value as missing until the node that received it from
     // the client has had time to send it to its peers.
-    return isInFlight || isGone || this.now < soon ? "none" : "lacks";
+    return !isInFlight && !isGone && this.now >= soon;
   }
 
   #nodeNow(name: string): NodeNow {
