@@ -6,6 +6,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { simulate as simulateWithJournal } from "@glomers/cluster/run";
 import { type Answer, simulate, TestCluster } from "glomers/testing";
 import {
+  listed,
   needs,
   sized,
   trials,
@@ -65,8 +66,10 @@ function script(
   Deno.test(`broadcast: ${name}`, () => steps(cluster(size, args)));
 }
 
-script("values reach every node of a deep tree", 700, async (cluster) => {
-  cluster.broadcast("n699", 1);
+const MANY = listed({ quick: 100, all: 700 });
+
+script("values reach every node of a deep tree", MANY, async (cluster) => {
+  cluster.broadcast(`n${MANY - 1}`, 1);
   await cluster.pass(601);
   await cluster.assertAllRead(1);
 }, ["--no-durable"]);

@@ -145,7 +145,7 @@ for (const answer of answers) {
 
   Deno.test(
     `stage ${firstId}: the shrunk run of "${name}" shows and explains its mistake`,
-    needs(firstId !== "3b" && mark === undefined && "slow"),
+    needs(firstId !== "3b" && "slow"),
     async () => {
       const first = await failureAt(firstId);
       const smallest = await reduceFailure(first, sequentialRunner(program), {

@@ -21,7 +21,7 @@ async function reachesLimit(code: string, limit: number): Promise<boolean> {
 
 Deno.test({
   name: "seeds: the CPU limit counts the time of child processes",
-  ...needs("linux"),
+  ...needs("linux", "slow"),
 }, async () => {
   // The child ends itself after 2 s of CPU time, and the parent uses none.
   const process = new Deno.Command("sh", {
