@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { type Row } from "../row.ts";
 import { check, type HistoryFile } from "./commands.ts";
 import { writeHistory } from "./inputs/files.ts";
-import { type Input, registerHistory } from "./inputs/histories.ts";
+import { type Input } from "./inputs/histories.ts";
 import { hasGnuTime, measure } from "./measure.ts";
 
 /** A temporary folder for histories and executables. */
@@ -23,11 +23,16 @@ export class Workspace {
   }
 }
 
-/** A history of a single operation. */
-export const ONE_OPERATION: Input = registerHistory(1, {
-  operations: 1,
-  clients: 1,
-});
+const READ = { process: 0, f: "read", value: [0, null] };
+
+/** A history of a single read, because one without a read has no verdict. */
+export const ONE_OPERATION: Input = {
+  model: "cas-register",
+  events: () => [
+    { ...READ, index: 0, time: 0, type: "invoke" },
+    { ...READ, index: 1, time: 1, type: "ok" },
+  ],
+};
 
 /**
  * Runs the benchmarks of an area in a new workspace, and then deletes the
