@@ -221,7 +221,8 @@ export const documented: readonly Section[] = [
   {
     title: "Porcupine: verdicts",
     method: "Both checkers decide the same small histories, valid and " +
-      "invalid.",
+      "invalid. Each has a successful read, without which only Porcupine " +
+      "gives a verdict.",
     selections: [
       [
         "porcupine_verdicts",

@@ -63,13 +63,16 @@ function randomShape(random: Random): Shape {
   };
 }
 
+const isObservation = ({ type, f }: Op): boolean =>
+  type === "ok" && ["read", "pop", "dequeue"].includes(f);
+
 /**
- * Generates a valid history in which at least one operation succeeds. If none
+ * Generates a valid history in which a read, pop or dequeue succeeds. If none
  * succeeded, `check` would report the verdict unknown by design.
  */
 function validHistory(generate: Generate, random: Random): Op[] {
   const history = [...generate(randomShape(random), random).events()];
-  return history.some(({ type }) => type === "ok")
+  return history.some(isObservation)
     ? history
     : validHistory(generate, random.fork("retry"));
 }
@@ -79,11 +82,7 @@ const WRONG_RESULTS = [null, 1, 2, 3, 4];
 
 /** Replaces the result of one read, pop or dequeue with a random value. */
 function corrupt(history: readonly Op[], random: Random): readonly Op[] {
-  const observations = history.filter(({ type, f }) =>
-    type === "ok" && ["read", "pop", "dequeue"].includes(f)
-  );
-  if (observations.length === 0) return history;
-  const victim = random.pick(observations);
+  const victim = random.pick(history.filter(isObservation));
   const result = random.pick(WRONG_RESULTS);
   const value = Array.isArray(victim.value)
     ? [victim.value[0], result]
