@@ -17,9 +17,9 @@ import process from "node:process";
 import ts from "typescript";
 import { RunError } from "@glomers/common";
 import { appendLicenses, bundle } from "@glomers/bundles";
-import { writeBundle } from "./write_bundle.ts";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { bundleCheckers } from "./bundle_checkers.ts";
+import { isCompiler } from "./compiler_file.ts";
 import { declareTypes } from "./declare_types.ts";
 import { readManifest } from "./manifest.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -62,7 +62,7 @@ export function buildGlomers(): void {
     }
     appendLicenses(path);
   }
-  writeBundle(`${root}dev/package/polyfills.ts`, `${dist}/bin/polyfills.js`);
+
   bundleCheckers(`${dist}/bin/checkers.js`);
   chmodSync(`${dist}/bin/glomers.js`, 0o755);
   mkdirSync(`${dist}/pages`);
@@ -72,8 +72,6 @@ export function buildGlomers(): void {
   declareTypes(libraries, `${dist}/types`);
   describeForJsr();
 }
-
-const isCompiler = (name: string): boolean => /^typescript-\w+\.js$/.test(name);
 
 /** Writes the files that `deno publish` requires in `dist/`. */
 function describeForJsr(): void {
@@ -125,11 +123,11 @@ function runBundler(flags: readonly string[]): void {
  * Matches a comment in which a package imports a type from its own files. Those
  * are not in the bundle, so the type check of `deno publish` would fail.
  */
-const TYPE_IMPORT = /\/\*\* @type \{import\("\..*?\*\//g;
+const TYPE_IMPORT = /\/\*\* @\w+ \{(typeof )?import\("\..*?\*\//g;
 
 /**
- * Adapts a bundle to the oldest supported Node.js, which lacks `using`, the
- * `Deno` global and some built-in methods.
+ * Adapts a bundle to Node.js, which lacks the `Deno` global, and to the parsers
+ * of test runners, which may lack `using`.
  */
 function forNode(name: string, code: string): string {
   const { outputText } = ts.transpileModule(code.replace(/^#!.*\n/, ""), {
@@ -145,7 +143,7 @@ function forNode(name: string, code: string): string {
   const isExecutable = EXECUTABLES.includes(name);
   const usesShim = isExecutable || /\b(Deno|globalEvents)\./.test(body);
   const lines = name === "glomers.js" ? ["#!/usr/bin/env node"] : [];
-  lines.push('import { Iterator, JSON } from "./polyfills.js";');
+
   if (usesShim && name !== "deno.js") {
     lines.push('import { Deno, globalEvents } from "./deno.js";');
   }

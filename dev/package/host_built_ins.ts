@@ -9,7 +9,7 @@ const iteratorPrototype: object = Object.getPrototypeOf(
   Object.getPrototypeOf([].values()),
 );
 
-/** The classes that the polyfills extend. Node.js 20 has no `Iterator`. */
+/** The classes that the polyfills extend. An older browser has no `Iterator`. */
 const classes = [
   Array,
   Function,

@@ -1,6 +1,6 @@
 /**
  * Polyfills for JavaScript features that the web pages and checkers use, but
- * that may be missing from Node.js 20 and from browsers up to two years old.
+ * that may be missing from browsers up to two years old.
  *
  * @module
  */

@@ -1,9 +1,13 @@
-import { createRequire } from "node:module";
 import process from "node:process";
 import { shell } from "@glomers/flags/shell";
 
-// Node.js has this function since version 20.16.
-process.getBuiltinModule ??= createRequire(import.meta.url);
+// Of the methods that the commands use, Node.js added this one last.
+if (!("getOrInsertComputed" in Map.prototype)) {
+  console.error(
+    `glomers requires Node.js 26 or later, not ${process.version}.`,
+  );
+  process.exit(2);
+}
 
 // The quick check reads the arguments too.
 process.argv = process.argv.map(shell.restore);

@@ -4,23 +4,11 @@
  *
  * @module
  */
-import module from "node:module";
-import { beforeFirstImport } from "@glomers/cluster/import-hooks";
-import { libraryUrls } from "../library_urls.ts";
+import { createRequire } from "node:module";
+import { registerModuleHooks } from "../module_hooks.ts";
 
-if ("Deno" in globalThis) {
-  module.registerHooks({
-    resolve(specifier, context, next) {
-      const url = libraryUrls.get(specifier);
-      if (url === undefined) return next(specifier, context);
-      return { url, shortCircuit: true };
-    },
-    // Without a load hook, Deno resolves static imports by itself.
-    load: (url, context, next) => next(url, context),
-  });
-} else {
-  // These hooks start a thread, so they are registered only on demand.
-  beforeFirstImport(() =>
-    module.register("./typescript_hooks.js", import.meta.url)
-  );
-}
+// The transpilers are loaded on demand, because most commands need none.
+const requireSources = () =>
+  createRequire(import.meta.url)("./typescript_sources.js");
+
+registerModuleHooks("Deno" in globalThis ? undefined : requireSources);

@@ -7,18 +7,15 @@
  *
  * @module
  */
-import module from "node:module";
+
 import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type Program, run } from "@glomers/maelstrom";
-import { denoHooks } from "./typescript_hooks.ts";
+import { registerModuleHooks } from "../module_hooks.ts";
+import * as sources from "./typescript_sources.ts";
 
-if (process.versions.deno === undefined) {
-  module.register("./typescript_hooks.js", import.meta.url);
-} else {
-  module.registerHooks(denoHooks);
-}
+registerModuleHooks(() => sources);
 
 const [file] = process.argv.splice(2, 1);
 // Deno keeps a separate list of the arguments.

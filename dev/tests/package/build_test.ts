@@ -209,7 +209,7 @@ testPackage("package: the README's links resolve within it", async () => {
 });
 
 Deno.test(
-  "package: it includes the polyfills that Node.js 20 needs",
+  "package: it includes the polyfills that older browsers need",
   needs("slow"),
   () => {
     const brought = Deno.readTextFileSync(

@@ -38,21 +38,6 @@ const AT_IMPORT = [
   ),
 ];
 
-/** The features that the npm package adds, but only if the runtime lacks them. */
-const POLYFILLS = [
-  ...members("", "__core-js_shared__ Map.groupBy Object.groupBy"),
-  ...members("", "Promise.withResolvers RegExp.escape"),
-  ...members("Uint8Array", "fromBase64 prototype.toBase64"),
-  ...members("Map.prototype", "getOrInsert getOrInsertComputed"),
-  ...members("WeakMap.prototype", "getOrInsert getOrInsertComputed"),
-  ...members("Iterator.prototype", "chunks includes join windows"),
-  ...members(
-    "Set.prototype",
-    `difference intersection isDisjointFrom isSubsetOf isSupersetOf
-    symmetricDifference union`,
-  ),
-];
-
 const FILE_FUNCTIONS = members(
   "",
   `access appendFile copyFile cp create createReadStream createWriteStream lstat
@@ -208,9 +193,8 @@ const options = { workload: "echo", timeLimit: 1 };
 fs.writeFileSync("footprint_node.mjs", `export default ${echo};`);
 const file = new URL("./footprint_node.mjs", import.meta.url);
 
-const original = snapshot();
 const { simulate, TestCluster } = await assertChanges(
-  [...AT_IMPORT, ...POLYFILLS.filter((name) => !original.has(name))],
+  AT_IMPORT,
   () => import("glomers/testing"),
 );
 const PermanentDate = Date;

@@ -547,6 +547,27 @@ testPackage("the TypeScript compiler works in Node.js and Deno", async () => {
     "npx glomers simulate -w echo --program node.ts --seeds 1 --time-limit 1",
   );
   await there.succeed("npx glomers 1 --bin node.ts --time-limit 1");
+
+  // A model is imported through the module hooks, which must print no warning.
+  await there.write(
+    "model.ts",
+    `import { ok } from "./names.js";
+    export default { name: ok, init: 0, step: (state: number) => state };`,
+  );
+  await there.write(
+    "names.ts",
+    'namespace N { export const ok = "ok"; }\nexport const { ok } = N;',
+  );
+  await there.write(
+    "read.jsonl",
+    ["invoke", "ok"].map((type) =>
+      `{"type":"${type}","process":0,"f":"read","value":0}\n`
+    ).join(""),
+  );
+  const { code, err } = await there.run(
+    "npx glomers check read.jsonl --model ./model.ts --quiet",
+  );
+  assert.deepEqual([code, err], [0, ""]);
 });
 
 testPackage("an exercise project works with the package", async () => {

@@ -36,7 +36,7 @@ const checks = [
   ["large.jsonl", "set-full"],
 ];
 
-/** Describes the numbers that Node.js 20 cannot serialize exactly. */
+/** Describes the numbers that an older engine cannot serialize exactly. */
 function describeExactNumber(_key, value) {
   if (typeof value === "bigint") return `${value} as bigint`;
   return value?.rawJSON === undefined ? value : `${value.rawJSON} as float`;

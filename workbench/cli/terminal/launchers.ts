@@ -36,8 +36,8 @@ export function onLauncherExit(listener: () => void): void {
 export function exitWithLaunchers(): void {
   const launchers = takeLaunchers();
   if (launchers.length === 0) return;
-  const code = `process.getBuiltinModule ??= require;
-    const isAlive = (pid) => (${isRunning})(pid, (${statLine})(pid));
+  const code =
+    `const isAlive = (pid) => (${isRunning})(pid, (${statLine})(pid));
     setInterval(() => {
       if (![${launchers}].every(isAlive)) process.kill(process.pid, "SIGTERM");
     }, ${INTERVAL});`;

@@ -60,13 +60,6 @@ export async function loadUserModule<T>(
   throw new RunError(`${path} ${problem}. --${flag} requires ${example}`);
 }
 
-let prepareRuntime: (() => void) | undefined;
-
-/** Sets a function to call once, before the first user module is imported. */
-export function beforeFirstImport(prepare: () => void): void {
-  prepareRuntime = prepare;
-}
-
 /**
  * Imports a module and returns its exports.
  *
@@ -76,8 +69,6 @@ export async function importInTime(
   path: string,
   limit: number = IMPORT_TIMEOUT,
 ): Promise<Readonly<Record<string, unknown>>> {
-  prepareRuntime?.();
-  prepareRuntime = undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {

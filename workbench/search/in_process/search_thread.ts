@@ -29,9 +29,6 @@ function dataOf(error: unknown, outer: readonly unknown[] = []): ErrorData {
   return { name, message, failure, ...error.failure.replay && { replay } };
 }
 
-// Node.js 20 lacks this class, and the test cannot see the globals of this thread.
-globalThis.Iterator ??= Iterator;
-
 const { search: name, path, options, stuckJob }: ThreadRequest = workerData;
 try {
   const result = await search(name, { path }, options, {
