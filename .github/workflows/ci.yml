@@ -33,10 +33,10 @@ jobs:
       # run.sh installs the Deno version that the project requires with npm.
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false # there is no go.sum at the top level
       - uses: mamba-org/setup-micromamba@v3
         with:
@@ -56,7 +56,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: .ci/bare_commands
       - name: Solve the first exercise
         run: |

@@ -24,7 +24,7 @@ jobs:
       # run.sh installs the Deno version that the project requires with npm.
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - name: Check that the tag matches package.json
         run: |
           version=$(./run.sh version)

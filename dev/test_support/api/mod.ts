@@ -8,7 +8,7 @@ export { assertMentions } from "../assertions/mentions.ts";
 export { withPosixPaths } from "../assertions/normalize.ts";
 export { assertFileText, assertSnapshot } from "../assertions/snapshot.ts";
 export { loadWording, NUMBERS } from "../assertions/wording.ts";
-export { isAvailable, needs } from "../system/requirements.ts";
+export { isAvailable, needs, rustForThreads } from "../system/requirements.ts";
 export {
   listed,
   searchSeed,

@@ -12,6 +12,12 @@ import { UNMET_FILE_VARIABLE } from "../runner/ignored.ts";
 
 const PYTHON = Deno.build.os === "windows" ? "python" : "python3";
 
+/** Returns the variables that select the Rust for `wasm32-wasip1-threads`. */
+export function rustForThreads(): Record<string, string> {
+  const toolchain = readVariable("RUSTUP_THREADS_TOOLCHAIN");
+  return toolchain === undefined ? {} : { RUSTUP_TOOLCHAIN: toolchain };
+}
+
 /** Returns a command's output, or undefined if it fails or cannot start. */
 function outputOf(command: string, input?: string): string | undefined {
   const [program, ...args] = command.split(" ");
@@ -29,8 +35,11 @@ const isGranted = (permission: Deno.PermissionDescriptor): boolean =>
 const succeeds = (command: string, input?: string): boolean =>
   outputOf(command, input) !== undefined;
 
-const hasRustTarget = (target: string): boolean =>
-  existsSync(outputOf(`rustc --print target-libdir --target ${target}`) ?? "");
+function hasRustTarget(target: string, toolchain?: string): boolean {
+  const rustc = toolchain === undefined ? "rustc" : `rustc +${toolchain}`;
+  const folder = outputOf(`${rustc} --print target-libdir --target ${target}`);
+  return existsSync(folder ?? "");
+}
 
 // Programs that a version manager may provide are started, because its shim is
 // on PATH even if no version is installed. `.ci/install_tools` installs them.
@@ -54,7 +63,7 @@ const PROBES = {
   node: () => succeeds("node --version"),
   npm: () => succeeds("npm --version"),
   python3: () => succeeds(`${PYTHON} --version`),
-  "python3.11": () => succeeds(`${PYTHON} -`, "from asyncio import TaskGroup"),
+
   rustc: () => succeeds("rustc --version"),
   unzip: () => onPath("unzip") !== undefined,
   zsh: () => onPath("zsh") !== undefined,
@@ -64,7 +73,8 @@ const PROBES = {
       "int main(void) {}",
     ),
   "rustc-wasi": () => hasRustTarget("wasm32-wasip1"),
-  "rustc-wasi-threads": () => hasRustTarget("wasm32-wasip1-threads"),
+  "rustc-wasi-threads": () =>
+    hasRustTarget("wasm32-wasip1-threads", rustForThreads().RUSTUP_TOOLCHAIN),
 } satisfies Record<string, () => boolean>;
 
 /** A program, a toolchain, a platform or Deno's permissions. */

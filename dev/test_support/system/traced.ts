@@ -63,7 +63,7 @@ export const RUNTIMES: readonly Runtime[] = [
     name: "Rust",
     tools: ["linux-x64", "rustc"],
     build: (executable) =>
-      execute("rustc", "--edition=2021", "-o", executable, source("node.rs")),
+      execute("rustc", "--edition=2024", "-o", executable, source("node.rs")),
   },
   {
     name: "Go",

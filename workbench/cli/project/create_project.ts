@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { spawnSync } from "node:child_process";
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { projectFileMode } from "@glomers/exercises";
@@ -32,10 +32,7 @@ export function createProject(root: string, language: Language): Project {
   const files = projectTemplate(language.id);
   files.set(WORKFLOW_FILE, formatWorkflow(language));
   if (language.id === "typescript") addTest(files);
-  const module = files.get("go.mod");
-  if (module !== undefined && hasSharedLoopVariables()) {
-    files.set("go.mod", module.replace("go 1.22", "go 1.21"));
-  }
+
   for (const [name, text] of files) {
     const path = join(root, name);
     mkdirSync(dirname(path), { recursive: true });
@@ -51,14 +48,4 @@ function addTest(files: Map<string, string>): void {
   config.tasks = { test: "deno test --allow-read --no-check" };
   files.set("deno.json", `${JSON.stringify(config, null, 2)}\n`);
   files.set("echo_test.ts", ECHO_TEST);
-}
-
-/** Checks for a Go before 1.22, which would refuse the template's `go.mod`. */
-function hasSharedLoopVariables(): boolean {
-  // In a module, Go might switch to the toolchain that the module requires.
-  const { stdout } = spawnSync("go", ["version"], {
-    cwd: "/",
-    encoding: "utf8",
-  });
-  return Number(/\bgo1\.(\d+)/.exec(stdout)?.[1]) < 22;
 }

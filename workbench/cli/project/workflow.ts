@@ -34,10 +34,17 @@ const LOCKED_MEMBERS: readonly string[] = IS_PACKAGE
 /** The file in the archive that starts glomers. */
 const ENTRY_POINT = IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh";
 
+/** The steps that install the Node.js which the npm package requires. */
+const NODE_STEPS: readonly string[] = [
+  "- uses: actions/setup-node@v7",
+  "  with: { node-version: 26 }",
+];
+
 /** Returns a GitHub Actions workflow that rechecks the passed stages. */
 export function formatWorkflow({ workflowSteps }: Language): string {
   const steps = [
     "- uses: actions/checkout@v7",
+    ...IS_PACKAGE ? NODE_STEPS : [],
     ...workflowSteps,
     "- name: Make the scripts executable, which Git on Windows does not record",
     "  run: git grep -lz '^#!' | xargs -0r chmod +x",

@@ -1,3 +1,3 @@
 module go_race
 
-go 1.21
+go 1.27

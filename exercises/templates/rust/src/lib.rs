@@ -6,14 +6,14 @@
 //!
 //! README.md has a summary of this library.
 
-use serde::{de::DeserializeOwned, Serialize};
+use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{mpsc, Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, mpsc};
 use std::{fmt, panic, process, thread};
 
-pub use serde_json::{json, Value};
+pub use serde_json::{Value, json};
 pub use std::time::Duration;
 
 /// The time for which a [`Kv`] client waits for each reply.
@@ -280,9 +280,11 @@ impl<S: Send + 'static> Node<S> {
         }
         self.reply(init, json!({}));
         for (interval, task) in periodic_tasks {
-            self.spawn(move |node| loop {
-                thread::sleep(interval);
-                log_failure(task(node));
+            self.spawn(move |node| {
+                loop {
+                    thread::sleep(interval);
+                    log_failure(task(node));
+                }
             });
         }
     }

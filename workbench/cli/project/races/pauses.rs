@@ -3,7 +3,7 @@
 //! with a call of a function in this file.
 
 use std::cell::Cell;
-use std::sync::atomic::{fence, AtomicU16, AtomicU32, AtomicU64, AtomicU8, Ordering::SeqCst};
+use std::sync::atomic::{AtomicU8, AtomicU16, AtomicU32, AtomicU64, Ordering::SeqCst, fence};
 use std::thread::sleep;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -85,19 +85,19 @@ fn is_quiet() -> bool {
 macro_rules! operations {
     ($bits:literal, $atomic:ty, $int:ty) => {
         const _: () = {
-            #[export_name = concat!("__tsan_atomic", $bits, "_load")]
+            #[unsafe(export_name = concat!("__tsan_atomic", $bits, "_load"))]
             extern "C" fn load(variable: &$atomic, ordering: i32) -> $int {
                 before(variable, Access::Read, ordering != SEQ_CST);
                 variable.load(SeqCst)
             }
 
-            #[export_name = concat!("__tsan_atomic", $bits, "_store")]
+            #[unsafe(export_name = concat!("__tsan_atomic", $bits, "_store"))]
             extern "C" fn store(variable: &$atomic, value: $int, _: i32) {
                 before(variable, Access::Write, false);
                 variable.store(value, SeqCst)
             }
 
-            #[export_name = concat!("__tsan_atomic", $bits, "_compare_exchange_val")]
+            #[unsafe(export_name = concat!("__tsan_atomic", $bits, "_compare_exchange_val"))]
             extern "C" fn cas(variable: &$atomic, from: $int, to: $int, _: i32, _: i32) -> $int {
                 before(variable, Access::Write, false);
                 let (Ok(found) | Err(found)) = variable.compare_exchange(from, to, SeqCst, SeqCst);
@@ -118,7 +118,7 @@ macro_rules! operations {
 /// Defines an operation that changes a variable and returns its old value.
 macro_rules! update {
     ($bits:literal, $atomic:ty, $int:ty, $name:literal, $method:ident) => {
-        #[export_name = concat!("__tsan_atomic", $bits, $name)]
+        #[unsafe(export_name = concat!("__tsan_atomic", $bits, $name))]
         extern "C" fn $method(variable: &$atomic, value: $int, ordering: i32) -> $int {
             let is_routine = matches!(ordering, RELAXED | RELEASE);
             before(variable, Access::Write, is_routine);
@@ -132,12 +132,12 @@ operations!(16, AtomicU16, u16);
 operations!(32, AtomicU32, u32);
 operations!(64, AtomicU64, u64);
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn __tsan_atomic_thread_fence(_: i32) {
     fence(SeqCst)
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn __tsan_atomic_signal_fence(_: i32) {
     fence(SeqCst)
 }

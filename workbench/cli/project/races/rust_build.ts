@@ -51,7 +51,7 @@ export async function buildRustForRaces(
     await runTool(request, [
       "rustc",
       "-O",
-      "--edition=2021",
+      "--edition=2024",
       "--crate-type=lib",
       "--emit=obj",
       `--target=${target}`,

@@ -148,25 +148,6 @@ Deno.test("task: the runs are those that the stage's program gets", () => {
   assert.doesNotMatch(taskOf("7b"), /checks for races/);
 });
 
-Deno.test(
-  "new: go.mod has the newest loop variables that Go supports",
-  needs("slow"),
-  async () => {
-    for (
-      const [installed, expected] of [["1.21.5", "1.21"], ["1.25.0", "1.22"]]
-    ) {
-      using folder = folderWith({
-        go: `#!/bin/sh\necho go version go${installed} linux/amd64`,
-      });
-      const { text } = await shell(
-        'PATH="$PWD:$PATH" "$GLOMERS" new go p; cat p/go.mod',
-        folder.path,
-      );
-      assertMentions(text, `\ngo ${expected}\n`);
-    }
-  },
-);
-
 /** A node for stage 1, whose handlers race unless its argument is `safe`. */
 const GO_NODE = `package main
 

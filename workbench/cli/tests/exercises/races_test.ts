@@ -122,7 +122,7 @@ Deno.test(
   async () => {
     using learner = new Learner("go");
     rearrange(learner, {
-      "go.work": "go 1.22\nuse .\nuse ./shared\n",
+      "go.work": "go 1.27\nuse .\nuse ./shared\n",
       "shared/go.mod": "module shared\n",
       "shared/next.go":
         'package shared; import "sync/atomic"; var Next atomic.Int64',

@@ -11,7 +11,7 @@ import {
   shell,
 } from "@glomers/test-support/system";
 import { fixture } from "./templates/project.ts";
-import { isAvailable, needs } from "@glomers/test-support";
+import { isAvailable, needs, rustForThreads } from "@glomers/test-support";
 
 const read = (path: string): string =>
   Deno.readTextFileSync(join(INSTALLATION, path));
@@ -28,7 +28,8 @@ async function expectExit(
   const prefix = isAvailable("linux-x64")
     ? `${compiled("container")} no-ptrace`
     : "";
-  const line = `${variables} ${prefix} "$GLOMERS" ${args}`;
+  const rust = Object.entries(rustForThreads()).map((pair) => pair.join("="));
+  const line = `${rust.join(" ")} ${variables} ${prefix} "$GLOMERS" ${args}`;
   const { code, text } = await shell(line, cwd);
   assert.equal(code, expected, text);
   return text;
@@ -114,6 +115,9 @@ Deno.test(
   needs("cc", "cargo", "rustc-wasi-threads", "slow"),
   async () => {
     using learner = new Learner("rust");
+    // The Rust that has this target may be older than the template requires.
+    const manifest = read("exercises/templates/rust/Cargo.toml");
+    learner.write("Cargo.toml", manifest.replace(/^rust-version.*\n/m, ""));
     // A system root without libraries hides the installed target.
     const hidden = "CARGO_TARGET_WASM32_WASIP1_THREADS_RUSTFLAGS=--sysroot=.";
     assert.match(

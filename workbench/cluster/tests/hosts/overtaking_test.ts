@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { buildProgram } from "@glomers/cli/commands";
 import { SeedPool } from "@glomers/search/pool";
-import { needs } from "@glomers/test-support";
+import { needs, rustForThreads } from "@glomers/test-support";
 import { folderWith, RUNTIMES, tracedRun } from "@glomers/test-support/system";
 import { parseRun, type SimulatedRun } from "../../api/options.ts";
 import { withAbsentOptions } from "../../options/option_names.ts";
@@ -74,7 +74,8 @@ Deno.test(
   needs("slow", "rustc-wasi-threads"),
   async () => {
     const source = join(NODES, "node.rs");
-    using built = buildProgram(source, undefined, "wasm32-wasip1-threads");
+    const env = { ...Deno.env.toObject(), ...rustForThreads() };
+    using built = buildProgram(source, env, "wasm32-wasip1-threads");
     await assertOvertakes(runOf(built.path));
   },
 );

@@ -36,7 +36,7 @@ node._loop.run_until_complete(asyncio.wait(node._tasks))
 
 Deno.test(
   "a timeout in a task group is like any other, and hides no bug",
-  needs("python3.11", "slow"),
+  needs("python3", "slow"),
   () => {
     const replied = handle(TIMEOUT, TIMEOUT);
     assert.equal(replied.status, 0, replied.stderr);

@@ -5,7 +5,7 @@ import { buildProgram } from "@glomers/cli/commands";
 import { parseRun } from "../../../options/flags/parse.ts";
 import { patchModule } from "../../../hosts/wasi/patch_module.ts";
 import { simulate } from "../../../run/run.ts";
-import { needs } from "@glomers/test-support";
+import { needs, rustForThreads } from "@glomers/test-support";
 
 const SOURCE = new URL(
   "../../../../../dev/test_support/nodes/wasi_features/threads.rs",
@@ -18,7 +18,7 @@ Deno.test(
   async () => {
     using built = buildProgram(
       fileURLToPath(SOURCE),
-      undefined,
+      { ...Deno.env.toObject(), ...rustForThreads() },
       "wasm32-wasip1-threads",
     );
     const module = new WebAssembly.Module(
