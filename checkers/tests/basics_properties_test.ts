@@ -68,8 +68,8 @@ const sets = fc.array(
 const check = (ops: Parameters<typeof sequential>[0]) =>
   checkSetFull(sequential(ops), { add: "add" });
 
-Deno.test("set: a correct history has no lost or stale elements", () => {
-  fc.assert(fc.property(sets, ({ ops, elements }) => {
+Deno.test("set: a correct history has no lost or stale elements", async () => {
+  await fc.assert(fc.property(sets, ({ ops, elements }) => {
     const { valid, details: { lostCount, staleCount, stableCount } = {} } =
       check(ops);
     assert.equal(valid, elements.length > 0 ? true : "unknown");
@@ -79,8 +79,8 @@ Deno.test("set: a correct history has no lost or stale elements", () => {
   }));
 });
 
-Deno.test("set: an element that the final read omits is reported as lost", () => {
-  fc.assert(fc.property(sets, fc.nat(), ({ ops, acknowledged }, n) => {
+Deno.test("set: an element that the final read omits is reported as lost", async () => {
+  await fc.assert(fc.property(sets, fc.nat(), ({ ops, acknowledged }, n) => {
     fc.pre(acknowledged.length > 0);
     const gone = acknowledged[n % acknowledged.length];
     const { valid, details: { lost } = {} } = check(
@@ -95,8 +95,8 @@ Deno.test("set: an element that the final read omits is reported as lost", () =>
   }));
 });
 
-Deno.test("set: an element that a read repeats is reported as duplicated", () => {
-  fc.assert(fc.property(sets, fc.nat(), ({ ops, elements }, n) => {
+Deno.test("set: an element that a read repeats is reported as duplicated", async () => {
+  await fc.assert(fc.property(sets, fc.nat(), ({ ops, elements }, n) => {
     fc.pre(elements.length > 0);
     const twice = elements[n % elements.length];
     const { valid, details: { duplicated } = {} } = check(
@@ -111,12 +111,12 @@ Deno.test("set: an element that a read repeats is reported as duplicated", () =>
   }));
 });
 
-Deno.test("counter: a final read is valid if it is a possible sum of the adds", () => {
+Deno.test("counter: a final read is valid if it is a possible sum of the adds", async () => {
   const adds = fc.array(
     fc.record({ delta: fc.integer({ min: -5, max: 5 }), type: outcome }),
     { maxLength: 9 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(adds, fc.integer({ min: -20, max: 20 }), (adds, sum) => {
       const sums = adds.reduce((sums, { delta, type }) => {
         if (type === "fail") return sums;
@@ -140,12 +140,12 @@ Deno.test("counter: a final read is valid if it is a possible sum of the adds", 
   );
 });
 
-Deno.test("unique-ids: every ID that was generated twice is counted", () => {
+Deno.test("unique-ids: every ID that was generated twice is counted", async () => {
   const ids = fc.array(
     fc.oneof(fc.nat(9), fc.constantFrom("1", "a", [1], [1, 2], null)),
     { maxLength: 12 },
   );
-  fc.assert(fc.property(ids, (ids) => {
+  await fc.assert(fc.property(ids, (ids) => {
     const { valid, details: { duplicatedCount } = {} } = checkUniqueIds(
       sequential(
         ids.map((id) => ({ f: "generate", type: "ok", value: id })),

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PROPERTY_SEED } from "@glomers/solutions/sizes";
 
 fc.configureGlobal({ seed: PROPERTY_SEED });
@@ -16,4 +16,4 @@ export const unicodeText: fc.Arbitrary<string> = fc.string({
   ),
 });
 
-export default fc;
+export * as default from "fast-check";

@@ -19,7 +19,7 @@ import config from "../../deno.json" with { type: "json" };
 
 // These are not in `deno.json`, so that users of the tools never download them.
 const COMPILER = `npm:@typescript/typescript-${platform}-${arch}@7.1.2`;
-const NODE_TYPES = "npm:@types/node@24.19.5";
+const NODE_TYPES = "npm:@types/node@26.6.13";
 
 const SOURCES = [
   "*.ts",

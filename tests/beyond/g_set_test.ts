@@ -69,7 +69,7 @@ Deno.test("g_set: merging states gives the same set despite reordering and dupli
       ),
   );
   await fc.assert(
-    fc.asyncProperty(arrivals, async (orders) => {
+    fc.property(arrivals, async (orders) => {
       const sets = await Promise.all(orders.map(async (states) => {
         const cluster = new TestCluster(gSet, { nodes: 2 });
         await cluster.ready();

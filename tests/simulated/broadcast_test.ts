@@ -168,7 +168,7 @@ const twoForms = ['{"a":1,"b":2}', '{"b":2,"a":1}'].map((message, node) => {
 for (const args of [[], ["--no-durable"], ["--max-wait", "0"]]) {
   Deno.test(`broadcast ${args}: unusual requests do not break a node`, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(fc.nat(2), oddBody), { maxLength: 20 }),
         async (requests) => {
           const testCluster = cluster(3, args);

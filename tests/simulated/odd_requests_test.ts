@@ -516,7 +516,7 @@ const cases: readonly Case[] = [
 for (const { name, workload, program, args = [], warmUp, check } of cases) {
   Deno.test(`odd requests: arbitrary messages do not break ${name}`, async () => {
     await fc.assert(
-      fc.asyncProperty(steps(workload), async (steps) => {
+      fc.property(steps(workload), async (steps) => {
         const cluster = new Cluster(program, args);
         await cluster.pass(1000);
         await warmUp?.(cluster);

@@ -183,13 +183,13 @@ const inBounds = (history: History, choices: readonly number[]): History =>
     return { ...op, value: least + chosen };
   });
 
-Deno.test("counter: reads within bounds are invalid exactly if no order exists", () => {
+Deno.test("counter: reads within bounds are invalid exactly if no order exists", async () => {
   const generated = fc.tuple(
     histories([1], [0]),
     fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }),
   ).map(([history, choices]) => inBounds(history, choices));
   const verdicts = new Map<unknown, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(generated, (history) => {
       fc.pre(hasRead(history));
       const { valid, details: { errors } = {} } = checkLinearizableCounter(
@@ -208,9 +208,9 @@ Deno.test("counter: reads within bounds are invalid exactly if no order exists",
 });
 
 for (const unit of [1, -2]) {
-  Deno.test(`counter: with adds of ${unit}, a history is invalid exactly if no order exists`, () => {
+  Deno.test(`counter: with adds of ${unit}, a history is invalid exactly if no order exists`, async () => {
     const generated = histories([unit], [0, unit, 2 * unit, 3 * unit]);
-    fc.assert(
+    await fc.assert(
       fc.property(generated, (history) => {
         fc.pre(hasRead(history));
         const { valid } = checkLinearizableCounter(history);
@@ -221,9 +221,9 @@ for (const unit of [1, -2]) {
   });
 }
 
-Deno.test("counter: with different deltas, no linearizable history is invalid", () => {
+Deno.test("counter: with different deltas, no linearizable history is invalid", async () => {
   const generated = histories([1, 2, -1, 3], [-1, 0, 1, 2, 3]);
-  fc.assert(
+  await fc.assert(
     fc.property(generated, (history) => {
       fc.pre(hasRead(history) && isCounter(history));
       assert.equal(checkLinearizableCounter(history).valid, true);
@@ -241,12 +241,12 @@ Deno.test("counter: a read must be a possible sum of adds that differ", () => {
   }
 });
 
-Deno.test("counter: a final read gets the verdict of pn-counter", () => {
+Deno.test("counter: a final read gets the verdict of pn-counter", async () => {
   const outcome = fc.constantFrom("ok", "info", "fail" as const);
   const add = fc.tuple(fc.constantFrom(-50, -7, 14, 21, 700), outcome);
   const adds = fc.array(add, { maxLength: 40, size: "max" });
   const offset = fc.integer({ min: -60, max: 60 });
-  fc.assert(fc.property(adds, offset, (adds, offset) => {
+  await fc.assert(fc.property(adds, offset, (adds, offset) => {
     const sum = adds.filter(([, type]) => type === "ok")
       .reduce((sum, [delta]) => sum + delta, offset);
     const events = history(

@@ -32,7 +32,7 @@ function hasValidOrder(reads: readonly Read[], least: Counts = {}): boolean {
   });
 }
 
-Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
+Deno.test("monotonic: a history is invalid exactly if no order exists", async () => {
   const count = fc.integer({ min: 0, max: 3 });
   const read = fc.record({
     begin: fc.integer({ min: 0, max: 20 }),
@@ -40,7 +40,7 @@ Deno.test("monotonic: a history is invalid exactly if no order exists", () => {
     counts: fc.record({ x: count, y: count, z: count }, { requiredKeys: [] }),
   });
   const seen = new Set<unknown>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(read, { maxLength: 6 }), (generated) => {
       // The offsets give every event a distinct time.
       const reads = generated.map(({ begin, length, counts }, i) => ({

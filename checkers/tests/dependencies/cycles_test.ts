@@ -83,8 +83,8 @@ const edgeWith = (time: "process" | "realtime") =>
 const edge = edgeWith("realtime");
 
 for (const time of ["process", "realtime"] as const) {
-  Deno.test(`cycles: the reported cycles exist and rule out the same models as brute force (${time})`, () => {
-    fc.assert(
+  Deno.test(`cycles: the reported cycles exist and rule out the same models as brute force (${time})`, async () => {
+    await fc.assert(
       fc.property(fc.array(edgeWith(time), { maxLength: 14 }), (edges) => {
         const expected = allCycles(SIZE, edges);
         const { cycles } = findCycles(graphOf(SIZE, edges));
@@ -111,9 +111,9 @@ for (const time of ["process", "realtime"] as const) {
   });
 }
 
-Deno.test("cycles: two vertices share a component if and only if they reach each other", () => {
+Deno.test("cycles: two vertices share a component if and only if they reach each other", async () => {
   const edges = fc.array(edge, { maxLength: 12 });
-  fc.assert(fc.property(edges, (edges) => {
+  await fc.assert(fc.property(edges, (edges) => {
     const reach = Array.from({ length: SIZE }, (_, v) => {
       const seen = new Set([v]);
       for (const x of seen) {

@@ -109,8 +109,8 @@ function cellsIn(body: string, delimiter: string): string[][] {
   return rows;
 }
 
-Deno.test("csv: the spaces of every cell are found as by Papa Parse", () => {
-  fc.assert(
+Deno.test("csv: the spaces of every cell are found as by Papa Parse", async () => {
+  await fc.assert(
     fc.property(
       textOf([...",\n a\u00a0", ',"a"" ",', '," \n",'], 14),
       (body) => {
@@ -125,13 +125,13 @@ Deno.test("csv: the spaces of every cell are found as by Papa Parse", () => {
   );
 });
 
-Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", () => {
+Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", async () => {
   const bodies = textOf(
     [...',,,\n\n "a1→\u00a0', ',"a""b"', ',"a,\nb"', ",,,"],
     14,
   );
   const delimiters = fc.constantFrom(",", ";", "\t");
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, delimiters, fc.nat(20), (text, delimiter, cut) => {
       const body = text.replaceAll(",", delimiter);
       // A padded header makes the reader trim every cell that has no quotes.
@@ -147,8 +147,8 @@ Deno.test("csv: every cell is split as by Papa Parse, wherever a chunk ends", ()
   );
 });
 
-Deno.test("csv: the shortcuts for cells change no value, error or note", () => {
-  fc.assert(
+Deno.test("csv: the shortcuts for cells change no value, error or note", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...NAMES), fc.array(cells), (name, texts) => {
       const [fast, general] = [
         new CellReader(name, ","),
@@ -166,8 +166,8 @@ Deno.test("csv: the shortcuts for cells change no value, error or note", () => {
   );
 });
 
-Deno.test("csv: a cell stays text only if it is not a literal", () => {
-  fc.assert(
+Deno.test("csv: a cell stays text only if it is not a literal", async () => {
+  await fc.assert(
     fc.property(scalars.filter(Boolean), (text) => {
       const value = new CellReader("time", ",").read(text, 1);
       if (value === text) {

@@ -123,7 +123,7 @@ Deno.test("csv: an error gives the line and a remedy", async (t) => {
 Deno.test("csv: any JSON value in a cell is read unchanged", async () => {
   const quote = (text: string) => `"${text.replaceAll('"', '""')}"`;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.json().map((json) => `[${json}]`), { minLength: 1 }),
       fc.constantFrom(",", ";", "\t"),
       fc.integer({ min: 1, max: 99 }),

@@ -39,7 +39,7 @@ const damaged = fc.record({
 Deno.test("histories: a damaged file yields a well-formed history or a HistoryError", async () => {
   let accepted = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       damaged,
       fc.integer({ min: 1, max: 99 }),
       async (file, chunkSize) => {

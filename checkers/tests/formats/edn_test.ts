@@ -94,8 +94,8 @@ const escapes: Readonly<Record<string, string>> = {
 const printString = (text: string) =>
   `"${text.replaceAll(/["\\\n\r\t]/g, (char) => escapes[char])}"`;
 
-Deno.test("edn: printed values are parsed back, and agree with edn-data", () => {
-  fc.assert(fc.property(tree, (value) => {
+Deno.test("edn: printed values are parsed back, and agree with edn-data", async () => {
+  await fc.assert(fc.property(tree, (value) => {
     const text = print(value);
     const read = parseEdn(text);
     assert.deepEqual(read, value);
@@ -150,7 +150,7 @@ const printed = ({ type, f, ...fields }: Op) =>
 
 Deno.test("histories: JSON and EDN round-trip, both as lines and as a single list", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       histories,
       fc.integer({ min: 1, max: 200 }),
       async (history, size) => {

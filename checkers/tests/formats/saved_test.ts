@@ -178,7 +178,7 @@ Deno.test("jepsen-log: line prefixes are ignored, and unreadable events are repo
 
 Deno.test("json: trailing commas are accepted with arbitrary values", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.json(), { minLength: 1 }), async (values) => {
+    fc.property(fc.array(fc.json(), { minLength: 1 }), async (values) => {
       const lines = values.map((value, process) =>
         `{"type":"invoke","process":${process},"f":"x","value":${value}}`
       );

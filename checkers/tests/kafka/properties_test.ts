@@ -160,8 +160,8 @@ const check = (events: readonly Event[]) =>
     checkConvergence: true,
   });
 
-Deno.test("kafka: every history of a correct log is valid", () => {
-  fc.assert(
+Deno.test("kafka: every history of a correct log is valid", async () => {
+  await fc.assert(
     fc.property(steps, (steps) => {
       const { valid, explanation, details: { errorTypes } = {} } = check(
         runLog(steps).events,
@@ -404,7 +404,7 @@ const damages: Record<string, (run: Run) => IteratorObject<Event[]>> = {
 };
 
 for (const [anomaly, damage] of Object.entries(damages)) {
-  Deno.test(`kafka: ${anomaly} is found wherever it is injected`, () => {
+  Deno.test(`kafka: ${anomaly} is found wherever it is injected`, async () => {
     let found = 0;
     const isFound = fc.property(steps, fc.nat(), (steps, which) => {
       const damaged = [...damage(runLog(steps)).take(which % 20 + 1)].at(-1);
@@ -414,7 +414,7 @@ for (const [anomaly, damage] of Object.entries(damages)) {
       assert.ok(`${errorTypes}`.split(",").includes(anomaly), `${errorTypes}`);
       found++;
     });
-    fc.assert(isFound, trials(200));
+    await fc.assert(isFound, trials(200));
     assert.ok(found > tries(20), `only ${found} runs could be damaged`);
   });
 }
@@ -643,9 +643,9 @@ function bruteForce(events: readonly Event[]): string[] {
   return [...found].sort();
 }
 
-Deno.test("kafka: the checker agrees with a brute-force search on small histories", () => {
+Deno.test("kafka: the checker agrees with a brute-force search on small histories", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(arbitraryCall, { maxLength: 10 }),
       fc.array(fc.nat(2), { maxLength: 30 }),

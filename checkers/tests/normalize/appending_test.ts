@@ -27,7 +27,7 @@ const FINAL_STATE_MODELS = ["set", "set-full", "total-queue", "pn-counter"];
 for (const model of Object.keys(WORKLOADS)) {
   Deno.test(`${model}: appending never makes an invalid history valid`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.record({
           plan: plans(model),
           style: fc.oneof(fc.constant(CLEAN_RECORD), ordinaryRecordStyle),

@@ -87,7 +87,7 @@ const OBSCURITIES: readonly Obscurity[] = [
 for (const model of Object.keys(WORKLOADS)) {
   Deno.test(`${model}: map explains a renamed field or an unknown word`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans(model),
         fc.nat(OBSCURITIES.length),
         anyRecordFormat,
@@ -134,7 +134,7 @@ for (const model of Object.keys(WORKLOADS)) {
 
   Deno.test(`${model}: strict accepts the clean form`, () =>
     fc.assert(
-      fc.asyncProperty(plans(model), anyRecordFormat, async (plan, format) => {
+      fc.property(plans(model), anyRecordFormat, async (plan, format) => {
         const events = cleanRecords(model, generate(plan).operations);
         const content = RECORD_FORMATS[format](events);
         const { valid, report } = await verdictOn(content, model, {
@@ -150,7 +150,7 @@ for (const model of Object.keys(WORKLOADS)) {
   Deno.test(`${model}: strict refuses a style or gives the clean verdict`, async () => {
     let accepted = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans(model),
         anyRecordStyle,
         anyFileStyle,

@@ -62,9 +62,9 @@ const { value: values } = fc.letrec((tie) => ({
   ),
 }));
 
-Deno.test("custom models: no rule changes an input or an output", () => {
+Deno.test("custom models: no rule changes an input or an output", async () => {
   const functions = fc.constantFrom("get", "put", "cas", "take");
-  fc.assert(
+  await fc.assert(
     fc.property(functions, values, values, (f, input, output) => {
       const styles = [
         [{ client: 0, f, input, output, start: 1, end: 2 }],

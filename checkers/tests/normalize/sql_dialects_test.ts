@@ -54,7 +54,7 @@ const plans = fc.array(
 Deno.test("a history has the same verdict in every SQL dialect", async () => {
   const verdicts = new Set<unknown>();
   await fc.assert(
-    fc.asyncProperty(plans, dialects, async (plan, dialect) => {
+    fc.property(plans, dialects, async (plan, dialect) => {
       // Without a COMMIT, a log needs its IDs, as the next test shows.
       fc.pre(dialect.earlyId !== "" || plan.some(({ commits }) => commits));
       const committed: number[] = [];

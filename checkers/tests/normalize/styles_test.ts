@@ -70,7 +70,7 @@ Deno.test("every format has a writer", () => {
 for (const model of Object.keys(WORKLOADS)) {
   Deno.test(`${model}: the clean form is invalid only with a violation`, () =>
     fc.assert(
-      fc.asyncProperty(plans(model), async (plan) => {
+      fc.property(plans(model), async (plan) => {
         const events = cleanRecords(model, generate(plan).operations);
         // Jepsen's text formats have no column that marks a final read.
         const writers = events.some(({ final }) => final)
@@ -85,7 +85,7 @@ for (const model of Object.keys(WORKLOADS)) {
 
   Deno.test(`${model}: an ordinary style gets the clean verdict`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans(model),
         ordinaryRecordStyle,
         anyFileStyle,
@@ -101,7 +101,7 @@ for (const model of Object.keys(WORKLOADS)) {
 
   Deno.test(`${model}: no style or mixture gets the opposite verdict`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans(model),
         fc.array(anyRecordStyle, { minLength: 1, maxLength: 3 }),
         anyFileStyle,
@@ -115,7 +115,7 @@ for (const model of Object.keys(WORKLOADS)) {
   // single choice is usually read, so it tests more of the rules.
   Deno.test(`${model}: varying one choice does not reverse the verdict`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans(model),
         anyRecordStyle,
         anyRecordStyle,
@@ -133,7 +133,7 @@ for (const model of Object.keys(WORKLOADS)) {
 
 Deno.test("Porcupine's key-value log gets the clean verdict", () =>
   fc.assert(
-    fc.asyncProperty(plans("kv"), async (plan) => {
+    fc.property(plans("kv"), async (plan) => {
       const { operations } = generate({ ...plan, hasKeys: true });
       const content = toKv(cleanRecords("kv", operations, { keys: "field" }));
       assert.equal((await readHistory(chunksOf(content))).format, "kv");
@@ -145,7 +145,7 @@ Deno.test("Porcupine's key-value log gets the clean verdict", () =>
 for (const [format, write] of Object.entries(SESSION_FORMATS)) {
   Deno.test(`${format}: sessions of transactions get the clean verdict`, () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         plans("rw-register"),
         (plan) => assertExact(plan, write(generate(plan).operations)),
       ),

@@ -226,7 +226,7 @@ Deno.test("intervals: events with start and end fields remain events", async (t)
 Deno.test("intervals: any sequential clients produce a well-formed history", async () => {
   const client = fc.array(fc.tuple(fc.nat(2), fc.nat(2)), { maxLength: 5 });
   await fc.assert(
-    fc.asyncProperty(fc.array(client, { minLength: 1 }), async (clients) => {
+    fc.property(fc.array(client, { minLength: 1 }), async (clients) => {
       const records = clients.flatMap((durations, client) => {
         let now = 0;
         return durations.map(([pause, length], i) => {

@@ -69,7 +69,7 @@ const isDecided = ({ valid }: Verdict): boolean => typeof valid === "boolean";
 
 Deno.test("no shape hides a violation, and only unknown names cause one", () =>
   fc.assert(
-    fc.asyncProperty(logs, async (log) => {
+    fc.property(logs, async (log) => {
       const verdict = await verdictOf(log);
       if (log.isAmbiguous && verdict.valid === "unknown") return;
       if (log.isRenamed && verdict.valid === false) return;
@@ -82,7 +82,7 @@ Deno.test("irrelevant columns cause no question unless they fit by chance", asyn
   const { numRuns } = trials(150);
   let questions = 0;
   await fc.assert(
-    fc.asyncProperty(logs, async (log) => {
+    fc.property(logs, async (log) => {
       fc.pre((await verdictOf(log)).valid === log.isValid);
       const records = withIrrelevantColumns(log.records, new Random(log.seed));
       const { valid, report } = await verdictOf({ ...log, records });
@@ -206,7 +206,7 @@ Deno.test(
   needs("slow"),
   () =>
     fc.assert(
-      fc.asyncProperty(logs, async (log) => {
+      fc.property(logs, async (log) => {
         fc.pre(isDecided(await verdictOf(log)));
         const before = contentOf((await normalized(log))!);
         const row = new Random(log.seed).integer(log.records.length);

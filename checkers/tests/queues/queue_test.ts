@@ -121,7 +121,7 @@ Deno.test("queue: a message may be dequeued at most once, and only after its enq
   assert.equal(bag(...put).valid, "unknown");
 });
 
-Deno.test("queue: a history is invalid exactly if no order explains it", () => {
+Deno.test("queue: a history is invalid exactly if no order explains it", async () => {
   const histories = concurrent(
     fc.oneof(
       fc.nat(1).map((value) => ({ f: "enqueue", value })),
@@ -130,7 +130,7 @@ Deno.test("queue: a history is invalid exactly if no order explains it", () => {
     { maxLength: 7 },
   );
   const verdicts = new Map<unknown, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const { valid } = checkQueue(history);
       fc.pre(valid !== "unknown");

@@ -4,7 +4,7 @@ import fc from "@glomers/test-support/fast-check";
 import { ElementTable } from "../../checks/sets/element_table.ts";
 import { tries } from "@glomers/test-support";
 
-Deno.test("element table: behaves like a map for any keys in any order", () => {
+Deno.test("element table: behaves like a map for any keys in any order", async () => {
   const keys = [0, 1, 2, 3, -0, -1, 0.5, 2 ** 40, NaN, "0", "1", "length"];
   const insertions = fc.array(fc.constantFrom(...keys));
   const property = fc.property(insertions, (inserted) => {
@@ -17,5 +17,5 @@ Deno.test("element table: behaves like a map for any keys in any order", () => {
     assert.deepEqual(table.values, [...map.values()]);
     for (const key of keys) assert.equal(table.get(key), map.get(key));
   });
-  fc.assert(property, { numRuns: tries(1000) });
+  await fc.assert(property, { numRuns: tries(1000) });
 });

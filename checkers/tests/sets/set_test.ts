@@ -177,9 +177,9 @@ for (
     ],
   ] as const
 ) {
-  Deno.test(`set-full: ${title}`, () => {
+  Deno.test(`set-full: ${title}`, async () => {
     const verdicts = new Map<unknown, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (history) => {
         fc.pre(hasRead(history));
         const { valid } = checkSetFull(history, {

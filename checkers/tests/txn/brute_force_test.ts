@@ -112,9 +112,9 @@ const inputs = fc.record({
 });
 
 for (const write of ["append", "w"] as const) {
-  Deno.test(`txn checkers: brute force rejects every history that the checker rejects (${write})`, () => {
+  Deno.test(`txn checkers: brute force rejects every history that the checker rejects (${write})`, async () => {
     let invalid = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, ({ tampered, ...options }) => {
         const history = tamper(runDatabase({ ...options, write }), tampered);
         for (const [model, isPossible] of models) {
@@ -130,9 +130,9 @@ for (const write of ["append", "w"] as const) {
   });
 }
 
-Deno.test("txn checkers: if the version order is known, the checker rejects every history that brute force rejects", () => {
+Deno.test("txn checkers: if the version order is known, the checker rejects every history that brute force rejects", async () => {
   let impossible = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(inputs, ({ tampered, ...options }) => {
       const history = withFinalRead(
         tamper(runDatabase({ ...options, write: "append" }), tampered),

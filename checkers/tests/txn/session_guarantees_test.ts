@@ -185,9 +185,9 @@ function isPossible(history: History, model: string): boolean {
 }
 
 for (const model of ["read-your-writes", "monotonic-reads"]) {
-  Deno.test(`session guarantees: ${model} agrees with a check of all pairs of operations`, () => {
+  Deno.test(`session guarantees: ${model} agrees with a check of all pairs of operations`, async () => {
     let impossible = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const history = randomTransactions(`guarantees/${seed}`, "w");
         const { valid } = check(model, history);

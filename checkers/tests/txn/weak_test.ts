@@ -280,7 +280,7 @@ function isPossible(
 for (const level of ["monotonic", "atomic", "causal"] as const) {
   for (const hasSessions of [false, true]) {
     const name = `${level}${hasSessions ? ", with sessions" : ""}`;
-    Deno.test(`weak models: the checker agrees with the axioms (${name})`, () => {
+    Deno.test(`weak models: the checker agrees with the axioms (${name})`, async () => {
       let possible = 0;
       let runs = 0;
       const agree = (spec: HistorySpec) => {
@@ -302,10 +302,10 @@ for (const level of ["monotonic", "atomic", "causal"] as const) {
         if (expected) possible++;
       };
       const small = historySpecs({ txns: 12, sessions: 4, keys: 4 });
-      fc.assert(fc.property(small, agree), trials(1000));
+      await fc.assert(fc.property(small, agree), trials(1000));
       // Also test keys that have many writers in many sessions.
       const large = historySpecs({ txns: 150, sessions: 90, keys: 2 });
-      fc.assert(fc.property(large, agree), trials(30));
+      await fc.assert(fc.property(large, agree), trials(30));
       assert.ok(possible > runs / 20 && possible < runs * 19 / 20);
     });
   }

@@ -111,7 +111,7 @@ Deno.test("bank: sums above 2^53 are exact, and fractions cannot be checked", as
   assert.equal(check(move(0, 1, 2)).valid, "unknown");
 });
 
-Deno.test("bank: a read is invalid exactly if it includes half a transfer", () => {
+Deno.test("bank: a read is invalid exactly if it includes half a transfer", async () => {
   const transfers = fc.array(
     fc.record({
       from: fc.nat(3),
@@ -120,7 +120,7 @@ Deno.test("bank: a read is invalid exactly if it includes half a transfer", () =
     }),
     { minLength: 1, maxLength: 20 },
   );
-  fc.assert(fc.property(transfers, fc.nat(), (transfers, n) => {
+  await fc.assert(fc.property(transfers, fc.nat(), (transfers, n) => {
     const states = [[100, 100, 100, 100]];
     for (const { from, to, amount } of transfers) {
       const next = [...states[states.length - 1]];

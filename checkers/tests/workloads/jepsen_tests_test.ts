@@ -73,10 +73,10 @@ Deno.test("long-fork: a history of another form has an unknown result", async (t
   assert.equal(size.valid, "unknown");
 });
 
-Deno.test("long-fork: a fork is found exactly if two reads are incomparable", () => {
+Deno.test("long-fork: a fork is found exactly if two reads are incomparable", async () => {
   const keys = ["a", "b", "c", "d"];
   const seen = fc.array(fc.subarray(keys), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(seen, (seen) => {
       const isFork = seen.some((a) =>
         seen.some((b) =>

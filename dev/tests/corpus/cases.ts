@@ -9,7 +9,7 @@ import { handwrittenCases } from "./handwritten.ts";
 import { type RunCase } from "@glomers/test-support/runs";
 import { brokenNodeCases, lessonCases } from "./runs.ts";
 
-export { type CheckedHistory, type HistoryCase } from "./history_case.ts";
+export { type CheckedHistory } from "./history_case.ts";
 export { type CompletedRun } from "@glomers/test-support/runs";
 
 /** A case is named `GROUP/NAME`, and each group has one file in `data/`. */

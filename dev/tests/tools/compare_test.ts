@@ -10,7 +10,7 @@ import { generateLog, type Log } from "../../tools/compare/logs.ts";
 import { root } from "../../tools/mutants/planting.ts";
 import { needs } from "@glomers/test-support";
 
-const log: Log = { ...generateLog("ci/1"), truth: "invalid" };
+const log: Log = { ...await generateLog("ci/1"), truth: "invalid" };
 
 const answer = (verdict: Answer["verdict"], cpuMs = 100): Answer => ({
   verdict,
@@ -56,9 +56,9 @@ Deno.test("compare: longer times are listed, and never fail the task", () => {
   assert.deepEqual(judge(answer("stopped"), release), ["stopped", false]);
 });
 
-Deno.test("compare: the name of a log determines it", () => {
-  assert.equal(generateLog("ci/1").text, log.text);
-  assert.notEqual(generateLog("ci/3").text, log.text);
+Deno.test("compare: the name of a log determines it", async () => {
+  assert.equal((await generateLog("ci/1")).text, log.text);
+  assert.notEqual((await generateLog("ci/3")).text, log.text);
 });
 
 Deno.test(

@@ -3,7 +3,7 @@ import fc from "@glomers/test-support/fast-check";
 import { medianTime, SEEDS } from "../../bench/fuzzing/median_time.ts";
 
 Deno.test("median time: stopping searches early does not change the median", () =>
-  fc.assert(fc.asyncProperty(
+  fc.assert(fc.property(
     fc.array(fc.integer({ min: 1, max: 50 }), {
       minLength: SEEDS,
       maxLength: SEEDS,

@@ -66,7 +66,7 @@ const MODEL_GROUPS = [
   Object.keys(WORKLOADS),
 ];
 
-export function generateLog(name: string): Log {
+export async function generateLog(name: string): Promise<Log> {
   if (new Random(`${name}/kind`).chance(TABLE_SHARE)) {
     return generateTableLog(name);
   }
@@ -89,10 +89,9 @@ export function generateLog(name: string): Log {
   );
   const extrasOf = extraColumns(columns, history, random.fork("columns"));
   const format = random.pick(FORMATS);
-  const [[fileStyle, recordStyle]] = fc.sample(
-    fc.tuple(anyFileStyle, ordinaryRecordStyle),
-    { seed, numRuns: 1, unbiased: true },
-  );
+  const styles = fc.noBias(fc.tuple(anyFileStyle, ordinaryRecordStyle));
+  const samples = await fc.sample(styles, { seed, numRuns: 1 });
+  const [[fileStyle, recordStyle]] = samples;
   const hasDeletes = isSql && random.chance(0.5);
   const records = isSql
     ? statementsOf(history, hasDeletes, extrasOf)

@@ -141,7 +141,7 @@ async function main(signal: AbortSignal): Promise<number> {
   const comparisons: Comparison[] = [];
   const layouts: Comparison[] = [];
   for (const name of names) {
-    const log = generateLog(name);
+    const log = await generateLog(name);
     const comparison = await compare(log, versions, cap);
     signal.throwIfAborted();
     comparisons.push(comparison);

@@ -46,7 +46,13 @@ export class InstrumentedCopy implements AsyncDisposable {
   ): Promise<InstrumentedCopy> {
     const { files, mutants } = await new Instrumenter(silentLogger).instrument(
       [...sources].map(([name, content]) => ({ name, content, mutate: true })),
-      { plugins: null, excludedMutations: [], ignorers: [], noHeader: true },
+      {
+        plugins: null,
+        excludedMutations: [],
+        ignorers: [],
+        noHeader: true,
+        legacyDecorators: false,
+      },
     );
     const copy = await ProjectCopy.create();
     cpSync(`${root}/tests`, `${copy.folder}/tests`, { recursive: true });

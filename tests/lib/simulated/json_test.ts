@@ -41,8 +41,8 @@ const spelling = fc.oneof(
     .map(([value, precision]) => value.toPrecision(precision)),
 );
 
-Deno.test("json: a number is refused exactly if its decimal value would change", () => {
-  fc.assert(
+Deno.test("json: a number is refused exactly if its decimal value would change", async () => {
+  await fc.assert(
     fc.property(spelling, fc.nat(16), (number, padding) => {
       const isPreserved = /^-?\d+$/.test(number) ||
         (Number.isFinite(Number(number)) &&

@@ -5,9 +5,9 @@ import fc from "@glomers/test-support/fast-check";
 const bytesOf = (value: unknown): number =>
   new TextEncoder().encode(JSON.stringify(value)).length;
 
-Deno.test("sizes: a batch holds exactly 4 MB of UTF-8, counting a comma per item", () => {
+Deno.test("sizes: a batch holds exactly 4 MB of UTF-8, counting a comma per item", async () => {
   const filler = "x".repeat(4_000_000);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue({ stringUnit: "grapheme" }), (value) => {
       const room = 4_000_000 - bytesOf(value) - '"",,'.length;
       const countWith = (length: number): number =>

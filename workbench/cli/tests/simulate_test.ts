@@ -433,7 +433,7 @@ Deno.test(
       await Deno.mkdir(`${folder}/a, b`);
       await Deno.writeTextFile(`${folder}/text.ts`, "export const type = 'x';");
       const program = `${folder}/a, b/program.ts`;
-      const text = `import fc from "npm:fast-check@4.10.2";
+      const text = `import * as fc from "npm:fast-check@5.0.1";
       import { type } from "../text.ts";
       export default (node) => node.serve("echo", {
         echo: ({ echo }) => ({ type: fc.assert ? "echo_ok" : type, echo }),
@@ -449,7 +449,7 @@ Deno.test(
       }
       await Deno.writeTextFile(
         program,
-        text.replace("npm:fast-check@4.10.2", "npm:no-such-package-anywhere"),
+        text.replace("npm:fast-check@5.0.1", "npm:no-such-package-anywhere"),
       );
       await using pool = new SeedPool({ programs: [program], timeout: 60 });
       await assert.rejects(

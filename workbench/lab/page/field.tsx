@@ -18,11 +18,13 @@ interface Props {
  * Renders an input that keeps the user's uncommitted text when the page
  * rerenders after a run.
  */
-export function Field({ value, take, ...attributes }: Props) {
-  const typed = useRef<string>();
+export function Field({ type, value, take, ...attributes }: Props) {
+  const typed = useRef<string | undefined>(undefined);
   return (
     <input
       {...attributes}
+      // Preact's types pair each type of input with its roles, and refuse a union.
+      type={type as "text"}
       value={typed.current ?? value}
       onInput={({ currentTarget }) => typed.current = currentTarget.value}
       onBlur={() => typed.current = undefined}

@@ -49,12 +49,14 @@ export function useAddress(
 ): (place: Place) => void {
   const here = useRef(place);
   here.current = place;
-  const written = useRef<{ readonly address: string; readonly place: Place }>();
+  const written = useRef<
+    { readonly address: string; readonly place: Place } | undefined
+  >(undefined);
   /**
    * The place that was displayed when the URL last changed. This outdated place
    * must not be written back over the new URL.
    */
-  const left = useRef<Place>();
+  const left = useRef<Place | undefined>(undefined);
   const isVisit = useRef(false);
 
   useEffect(() => {

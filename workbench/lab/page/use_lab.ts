@@ -122,7 +122,7 @@ export function useLab(catalog: Catalog): Lab {
   }, [failureSearch]);
 
   const plan = place?.screen === "plan" ? place.plan : undefined;
-  const last = useRef<Plan>();
+  const last = useRef<Plan | undefined>(undefined);
   last.current = plan ?? last.current;
 
   const visit = useAddress({ place, last, setPlace, setErrorMessage });
@@ -135,8 +135,8 @@ export function useLab(catalog: Catalog): Lab {
   });
 
   /** The last plan that ran. */
-  const before = useRef<Pick<Shown, "plan" | "series">>();
-  const next = useRef<number>();
+  const before = useRef<Pick<Shown, "plan" | "series"> | undefined>(undefined);
+  const next = useRef<number | undefined>(undefined);
   const perform = async (plan: Plan, signal: AbortSignal) => {
     setProgress(0);
     const end = () => setProgress(undefined);

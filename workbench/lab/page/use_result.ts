@@ -47,8 +47,8 @@ export function useResult<T>(
   const [latest, setLatest] = useState<
     Omit<Result<T>, "isCurrent"> & { readonly key: string }
   >();
-  const work = useRef<AbortController>();
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const work = useRef<AbortController | undefined>(undefined);
+  const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   const cancel = () => {
     clearTimeout(timer.current);
     work.current?.abort();

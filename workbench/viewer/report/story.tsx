@@ -37,7 +37,7 @@ export function Steps({ steps, player, choose, isPlaybackHidden }: {
    * The step that was last clicked. If several steps have the same time, this
    * step is the one that is highlighted.
    */
-  const clickedStep = useRef<ShownStep>();
+  const clickedStep = useRef<ShownStep | undefined>(undefined);
   const at = useCallback(({ time }: Player) => {
     if (isPlaybackHidden) return -1;
     const clicked = clickedStep.current;

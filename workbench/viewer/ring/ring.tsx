@@ -72,9 +72,9 @@ export function Ring(props: RingProps) {
       height,
     ],
   );
-  const pointed = useRef<RingTarget>();
+  const pointed = useRef<RingTarget | undefined>(undefined);
   const paint = useRef(() => {});
-  const pressed = useRef<ReturnType<typeof setTimeout>>();
+  const pressed = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
 
   useEffect(() => {
     paint.current = () => {

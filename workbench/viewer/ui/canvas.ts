@@ -11,7 +11,7 @@ export const MARGIN = 84;
 /**
  * Returns an element's size in CSS pixels, which is zero until it is laid out.
  */
-export function useSize(ref: RefObject<Element>) {
+export function useSize(ref: RefObject<Element | null>) {
   const [size, setSize] = useState({ width: 0, height: 0 });
   useEffect(() => {
     const element = ref.current;

@@ -50,7 +50,7 @@ export const faultColors = (
  * @param mood The color scheme. The colors are read again when it changes.
  */
 export function useColors(
-  ref?: RefObject<HTMLElement>,
+  ref?: RefObject<HTMLElement | null>,
   mood?: string,
 ): Colors {
   const [colors, set] = useState(() => colorsOf(document.body));

@@ -39,9 +39,9 @@ const MAX_SEED = 1_000_000;
 export function runs(
   name: string,
   all: number,
-): { numRuns: number; seed: number; unbiased: boolean } {
+): { numRuns: number; seed: number; plugins: fc.UniversalPlugin[] } {
   const seed = new Random(searchSeed(name)).integer(MAX_SEED);
-  return { numRuns: tries(all), seed, unbiased: true };
+  return { numRuns: tries(all), seed, plugins: [fc.unbiased()] };
 }
 
 export function plans(model: string): fc.Arbitrary<Plan> {

@@ -156,7 +156,7 @@ Deno.test("raft log: a saved term survives a crash at any point", async () => {
   const lifetimes = fc.array(fc.nat(8), { minLength: 1, maxLength: 6 });
   const seen = { withoutLog: 0, withoutTerm: 0, withTerm: 0 };
   await fc.assert(
-    fc.asyncProperty(lifetimes, fc.string(), async (lifetimes, seed) => {
+    fc.property(lifetimes, fc.string(), async (lifetimes, seed) => {
       const machine = new SimulatedDisk(new Random(seed), perfect);
       /** The latest term whose save completed before a crash. */
       let saved = 0;

@@ -24,44 +24,44 @@ const someRuns = fc.array(
 const valuesOf = (runs: readonly Run<string>[]) =>
   runs.flatMap(([, , values]) => values).toSorted();
 
-Deno.test("sequences: replicas converge by exchanging missing values in small batches", () => {
-  fc.assert(fc.property(someRuns, someRuns, fc.integer({ min: 1, max: 5 }), (
-    one,
-    other,
-    limit,
-  ) => {
-    const [a, b] = [sequences(...one), sequences(...other)];
-    const union = [...new Set([...valuesOf(one), ...valuesOf(other)])]
-      .toSorted();
-    assert.equal(
-      b.lacks(a.versions()),
-      union.length > new Set(valuesOf(other)).size,
-    );
-    for (let i = 0; i < 50 && b.lacks(a.versions()); i++) {
-      const runs = a.missing(b.versions(), { limit });
-      assert(valuesOf(runs).length <= limit);
-      assert.deepEqual(
-        valuesOf(b.add(runs)),
-        valuesOf(runs),
-        "every value is new",
+Deno.test("sequences: replicas converge by exchanging missing values in small batches", async () => {
+  await fc.assert(
+    fc.property(someRuns, someRuns, fc.integer({ min: 1, max: 5 }), (
+      one,
+      other,
+      limit,
+    ) => {
+      const [a, b] = [sequences(...one), sequences(...other)];
+      const union = [...new Set([...valuesOf(one), ...valuesOf(other)])]
+        .toSorted();
+      assert.equal(
+        b.lacks(a.versions()),
+        union.length > new Set(valuesOf(other)).size,
       );
-    }
-    a.add(b.missing(a.versions()));
-    assert.deepEqual(valuesOf(a.missing({})), union);
-    assert.deepEqual(valuesOf(b.missing({})), union);
-  }));
+      for (let i = 0; i < 50 && b.lacks(a.versions()); i++) {
+        const runs = a.missing(b.versions(), { limit });
+        assert(valuesOf(runs).length <= limit);
+        assert.deepEqual(
+          valuesOf(b.add(runs)),
+          valuesOf(runs),
+          "every value is new",
+        );
+      }
+      a.add(b.missing(a.versions()));
+      assert.deepEqual(valuesOf(a.missing({})), union);
+      assert.deepEqual(valuesOf(b.missing({})), union);
+    }),
+  );
 });
 
-Deno.test("sequences: ranges behave like sets of numbers, however large the numbers are", () => {
+Deno.test("sequences: ranges behave like sets of numbers, however large the numbers are", async () => {
   const range = fc.tuple(fc.nat(12), fc.nat(4));
   const ranges = fc.array(range, { maxLength: 4 });
   const offsets = fc.constantFrom(0, 2 ** 32 - 8, 2 ** 50);
   const property = fc.property(
     offsets,
-    ranges,
-    ranges,
-    ranges,
-    (offset, ...lists) => {
+    fc.tuple(ranges, ranges, ranges),
+    (offset, lists) => {
       const [ours, theirs, among] = lists.map((list) => {
         const replica = new Sequences<number>();
         const numbers = new Set<number>();
@@ -88,5 +88,5 @@ Deno.test("sequences: ranges behave like sets of numbers, however large the numb
       );
     },
   );
-  fc.assert(property, { numRuns: tries(1000) });
+  await fc.assert(property, { numRuns: tries(1000) });
 });

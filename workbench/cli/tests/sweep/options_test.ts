@@ -53,11 +53,11 @@ Deno.test("sweep: every number and switch of the option table can be varied", ()
 Deno.test(
   "sweep: any text reaches a placeholder unchanged",
   needs("slow"),
-  () => {
+  async () => {
     const word = fc.string({ unit: fc.constantFrom(..."a{x}$&'\"+=- é") }).map((
       text,
     ) => text.trim());
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(word, { minLength: 2, maxLength: 4 }),
         (values) => {
@@ -80,7 +80,7 @@ Deno.test(
   },
 );
 
-Deno.test("sweep: any value of --vary gives runs or a usage error", () => {
+Deno.test("sweep: any value of --vary gives runs or a usage error", async () => {
   const name = fc.constantFrom(
     "latency=",
     "nemesis=",
@@ -93,7 +93,7 @@ Deno.test("sweep: any value of --vary gives runs or a usage error", () => {
     unit: fc.constantFrom(..."01,.=+- ", "none", "kill"),
     maxLength: 5,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(name, values, (name, values) => {
       try {
         return parseSweepOptions(["1", `--vary=${name}${values}`]).runs.size >

@@ -9,13 +9,13 @@ import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
-Deno.test("time queue: items are ordered by time and then by insertion, even after removals", () => {
+Deno.test("time queue: items are ordered by time and then by insertion, even after removals", async () => {
   const step = fc.oneof(
     fc.record({ add: fc.integer({ min: 0, max: 5 }) }),
     fc.record({ remove: fc.nat() }),
     fc.constant("pop" as const),
   );
-  fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const queue = new TimeQueue<Timed>();
     let model: Timed[] = [];
     for (const step of steps) {

@@ -38,7 +38,7 @@ const text = (found: Uint8Array | undefined) =>
 Deno.test("simulated disk: a power failure keeps all synced data and a prefix of the rest", async () => {
   const seeds = fc.string();
   const kept = new Set<number>();
-  await fc.assert(fc.asyncProperty(seeds, async (seed) => {
+  await fc.assert(fc.property(seeds, async (seed) => {
     const disk = new SimulatedDisk(new Random(seed), perfect);
     const incarnation = disk.open(clock);
     incarnation.append("a", bytes("safe"));
@@ -163,7 +163,7 @@ Deno.test("simulated disk: after a kill at any point, a log has its synced recor
   const corruptionRates = fc.constantFrom(0, 0, 0.3);
   const seen = { found: 0, damaged: 0, refused: 0 };
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       actions,
       fc.string(),
       corruptionRates,

@@ -15,8 +15,8 @@ const anyAction = fc.oneof(
   fc.constant("sync" as const),
 );
 
-Deno.test("simulated file: a power failure keeps the synced state and a prefix of later writes and resizes", () => {
-  fc.assert(
+Deno.test("simulated file: a power failure keeps the synced state and a prefix of later writes and resizes", async () => {
+  await fc.assert(
     fc.property(fc.array(anyAction), fc.string(), (actions, seed) => {
       const file = new SimulatedFile();
       let now: number[] = [];

@@ -110,10 +110,10 @@ Deno.test("printed state: an unknown kind gets one note with the nearest name", 
   }
 });
 
-Deno.test("printed state: any text is read exactly or rejected as malformed", () => {
+Deno.test("printed state: any text is read exactly or rejected as malformed", async () => {
   const kinds = fc.constantFrom(...PRINTED_KINDS);
   const texts = fc.oneof(fc.json(), fc.string());
-  fc.assert(fc.property(kinds, texts, ([name, create], text) => {
+  await fc.assert(fc.property(kinds, texts, ([name, create], text) => {
     try {
       const { kind, value } = parseStateLine(`reveal state: ${name} ${text}`);
       assert.equal(kind, name);

@@ -12,8 +12,8 @@ const wording = loadWording(import.meta.url);
 
 const nodes = ["n0", "n1", "n2"];
 
-Deno.test("fault script: formatting and parsing round-trip", () => {
-  fc.assert(
+Deno.test("fault script: formatting and parsing round-trip", async () => {
+  await fc.assert(
     fc.property(scriptsFor(nodes, 60_000, 10_000), (steps) => {
       const text = formatFaultScript(steps);
       const read = parseFaultScript(text, nodes);

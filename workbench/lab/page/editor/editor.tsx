@@ -16,7 +16,7 @@ const RETRY_DELAY = 1000;
 export function Editor(props: EditorProps) {
   const { name, text } = props;
   const host = useRef<HTMLDivElement>(null);
-  const editor = useRef<TextEditor>();
+  const editor = useRef<TextEditor | undefined>(undefined);
   const [status, setStatus] = useState<"loading" | "failed" | "ready">(
     "loading",
   );

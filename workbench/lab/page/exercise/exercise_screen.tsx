@@ -105,7 +105,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   }, [status, source, finding]);
 
   // The editor marks the lines that have changed since the last failed check.
-  const failedCode = useRef<string>();
+  const failedCode = useRef<string | undefined>(undefined);
   if (status === "failed") failedCode.current = checkedCode;
 
   const startCheck = () => {

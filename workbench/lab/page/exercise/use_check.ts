@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { type Stage } from "@glomers/exercises";
 import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
@@ -44,7 +44,7 @@ export function useCheck(
   const player = useMemo(() => new Player(), []);
   const last = useMemo(() => finished.get(stage), [stage]);
   // Another tab's result may arrive after this screen has opened.
-  const restored = useRef<CheckState>();
+  const restored = useRef<CheckState | undefined>(undefined);
   const hasChecked = useRef(false);
   if (!hasChecked.current) {
     restored.current = last && isLatest(last) ? last : undefined;
@@ -54,7 +54,8 @@ export function useCheck(
     [stage, restored.current],
   );
   useWatched(stageCheck);
-  useEffect(() => () => {
+  // An ordinary effect would save the result only after the next screen is drawn.
+  useLayoutEffect(() => () => {
     stageCheck.stop();
     const { state } = stageCheck;
     if (state.status === "passed" || state.status === "failed") {

@@ -56,7 +56,7 @@ const step = fc.oneof(
 
 Deno.test("plan: survives a round trip through a URL", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       settings,
       edits,
       fc.array(step),

@@ -215,7 +215,7 @@ Deno.test("schedule: an impossible step is skipped with a note", async () => {
   assert.deepEqual([valid, operations, skippedFaultNotes.length], [true, 1, 3]);
 });
 
-Deno.test("schedule: every step survives formatting and parsing", () => {
+Deno.test("schedule: every step survives formatting and parsing", async () => {
   const name = fc.string({ minLength: 1 });
   const step: fc.Arbitrary<ScheduleStep> = fc.oneof(
     fc.record({
@@ -235,7 +235,7 @@ Deno.test("schedule: every step survives formatting and parsing", () => {
     }),
     fc.record({ do: fc.constant("kill" as const), node: name }),
   );
-  fc.assert(fc.property(step, (given) => {
+  await fc.assert(fc.property(step, (given) => {
     const text = formatScheduleStep(given);
     assert.doesNotMatch(text, /[, ]/);
     assert.deepEqual(parseScheduleStep(text), { ...given });

@@ -68,11 +68,11 @@ Deno.test("vary: malformed values are rejected", () => {
   }
 });
 
-Deno.test("vary: every drawn value lies within its range", () => {
+Deno.test("vary: every drawn value lies within its range", async () => {
   const end = fc.integer({ min: -100_000, max: 100_000 }).chain((n) =>
     fc.constantFrom(n, n / 100)
   );
-  fc.assert(fc.property(end, end, fc.string(), (a, b, seed) => {
+  await fc.assert(fc.property(end, end, fc.string(), (a, b, seed) => {
     const [min, max] = [Math.min(a, b), Math.max(a, b)];
     const [, text] = drawArguments(
       parseVariation(`x=${min}..${max}`),
@@ -82,10 +82,10 @@ Deno.test("vary: every drawn value lies within its range", () => {
   }));
 });
 
-Deno.test("vary: any text is rejected or survives formatting and parsing", () => {
+Deno.test("vary: any text is rejected or survives formatting and parsing", async () => {
   const unit = fc.constantFrom("a", "-", "=", "..", ".", ",", "1", "20", " ");
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (rest) => {
       let variation;
       try {

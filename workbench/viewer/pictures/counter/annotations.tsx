@@ -58,7 +58,7 @@ export function Annotations({ run, player, finding, layout }: Props) {
             style={{
               "--x": `${layout.spots.get(activity.node)?.x}px`,
               "--width": `${layout.width}px`,
-              top: layout.spots.get(activity.node)?.y,
+              top: `${layout.spots.get(activity.node)?.y}px`,
               "--radius": `${layout.radius}px`,
             }}
           >
@@ -101,7 +101,7 @@ function Store({ store, doomed, layout }: {
 }) {
   const { x, y, box } = layout.spots.get(store.name) ?? {};
   return (
-    <div class="counter-store" style={{ left: x, top: y, ...box }}>
+    <div class="counter-store" style={inPixels({ left: x, top: y, ...box })}>
       <b>{store.name}</b>
       {store.rows.map(({ location, key, value }) => (
         <p key={location} data-doomed={location === doomed || undefined}>
@@ -162,10 +162,24 @@ function PlacedCallout({ callout, target, layout }: {
       <div
         class="picture-callout counter-placed"
         data-callout={callout.phase}
-        style={{ right: width - right, bottom: height - CALLOUT.bottom }}
+        style={inPixels({
+          right: width - right,
+          bottom: height - CALLOUT.bottom,
+        })}
       >
         <CalloutText callout={callout} />
       </div>
     </>
+  );
+}
+
+/** Adds the unit to the lengths of a style. */
+function inPixels(
+  lengths: Readonly<Record<string, number | undefined>>,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(lengths)
+      .filter(([, length]) => length !== undefined)
+      .map(([name, length]) => [name, `${length}px`]),
   );
 }

@@ -12,8 +12,8 @@ Deno.test("the wait before the final reads is skipped", () => {
   assert.equal(positionOn(axis, 10_000), undefined);
 });
 
-Deno.test("every time has a position, and positions keep their order", () => {
-  fc.assert(
+Deno.test("every time has a position, and positions keep their order", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(30_000)), (times) => {
       const axis = brokenAxis(times);
       let previous = -1;

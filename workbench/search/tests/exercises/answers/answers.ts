@@ -15,8 +15,6 @@ import * as linKv from "./lists/lin_kv.ts";
 import * as txn from "./lists/txn.ts";
 import * as uniqueIds from "./lists/unique_ids.ts";
 
-export type { Answer, WrongAnswer };
-
 const lists = [echo, uniqueIds, broadcast, counter, kafka, txn, linKv];
 
 export const correctAnswers: readonly Answer[] = lists.flatMap((list) =>

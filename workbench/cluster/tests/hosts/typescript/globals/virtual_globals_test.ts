@@ -214,12 +214,12 @@ Deno.test(
       "randomInt(2 ** 40)",
       "randomUUID()",
       "webcrypto.randomUUID()",
-      "fc.sample(fc.uuid(), 1)",
+      "await fc.sample(fc.uuid(), 1)",
     ];
     // Each ID repeats unless its own source differs between incarnations.
     const program = `
     import { randomBytes, randomFillSync, randomInt, randomUUID, webcrypto } from "node:crypto";
-    import fc from "npm:fast-check@4.10.2";
+    import * as fc from "npm:fast-check@5.0.1";
     const prefixes = [${sources}];
     let count = 0;
     export default (node) => node.serve("unique-ids", {
@@ -233,7 +233,7 @@ Deno.test(
     const first = await runProgram(program, {}, flags);
     assert.equal(first.valid, true, first.explanation.join("\n"));
     assert.ok(first.faults > 0);
-    assert.deepEqual(first.sharedModules, ["npm:fast-check@4.10.2"]);
+    assert.deepEqual(first.sharedModules, ["npm:fast-check@5.0.1"]);
     assert.equal((await runProgram(program, {}, flags)).hash, first.hash);
   },
 );

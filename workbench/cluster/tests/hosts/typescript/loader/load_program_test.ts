@@ -240,7 +240,7 @@ Deno.test(
     log.push([${id}, ${targets.map((n) => `read(() => v${n})`)}]);
     export let value = log.length;`;
     await fc.assert(
-      fc.asyncProperty(graphs, (graph) =>
+      fc.property(graphs, (graph) =>
         assertLikeEngine({
           ...Object.fromEntries(
             graph.map((targets, id) => [`m${id}.js`, moduleOf(targets, id)]),

@@ -188,7 +188,7 @@ Deno.test(
 Deno.test(
   "applying the changes reproduces every snapshot",
   needs("slow"),
-  () => {
+  async () => {
     const small = fc.array(fc.oneof(fc.nat(4), fc.array(fc.nat(1))));
     const value = fc.oneof(
       small,
@@ -196,7 +196,7 @@ Deno.test(
       fc.dictionary(fc.constantFrom("a", "__proto__", "constructor"), small),
       fc.anything({ withMap: true, withSet: true, withBigInt: true }),
     );
-    fc.assert(fc.property(fc.array(value), (values) => {
+    await fc.assert(fc.property(fc.array(value), (values) => {
       const snapshots = new Snapshots();
       const steps: StateStep[] = [];
       let state: SnapshotFields = {};
