@@ -62,7 +62,6 @@ export function buildGlomers(): void {
     }
     appendLicenses(path);
   }
-
   bundleCheckers(`${dist}/bin/checkers.js`);
   chmodSync(`${dist}/bin/glomers.js`, 0o755);
   mkdirSync(`${dist}/pages`);
@@ -143,7 +142,6 @@ function forNode(name: string, code: string): string {
   const isExecutable = EXECUTABLES.includes(name);
   const usesShim = isExecutable || /\b(Deno|globalEvents)\./.test(body);
   const lines = name === "glomers.js" ? ["#!/usr/bin/env node"] : [];
-
   if (usesShim && name !== "deno.js") {
     lines.push('import { Deno, globalEvents } from "./deno.js";');
   }

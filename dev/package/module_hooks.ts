@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { registerHooks } from "node:module";
+import module from "node:module";
 import process from "node:process";
 import { libraryUrls } from "./library_urls.ts";
 
@@ -23,7 +23,7 @@ type Sources = typeof import("./entries/typescript_sources.ts");
  * runtime.
  */
 export function registerModuleHooks(sources?: () => Sources): void {
-  registerHooks({
+  module.registerHooks({
     resolve(specifier, context, next) {
       const url = libraryUrls.get(specifier);
       if (url !== undefined) return { url, shortCircuit: true };

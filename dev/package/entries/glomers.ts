@@ -1,14 +1,6 @@
 import process from "node:process";
 import { shell } from "@glomers/flags/shell";
 
-// Of the methods that the commands use, Node.js added this one last.
-if (!("getOrInsertComputed" in Map.prototype)) {
-  console.error(
-    `glomers requires Node.js 26 or later, not ${process.version}.`,
-  );
-  process.exit(2);
-}
-
 // The quick check reads the arguments too.
 process.argv = process.argv.map(shell.restore);
 const args = process.argv.slice(2);

@@ -7,7 +7,6 @@
  *
  * @module
  */
-
 import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";

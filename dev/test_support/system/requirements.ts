@@ -63,7 +63,6 @@ const PROBES = {
   node: () => succeeds("node --version"),
   npm: () => succeeds("npm --version"),
   python3: () => succeeds(`${PYTHON} --version`),
-
   rustc: () => succeeds("rustc --version"),
   unzip: () => onPath("unzip") !== undefined,
   zsh: () => onPath("zsh") !== undefined,

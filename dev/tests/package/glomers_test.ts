@@ -182,6 +182,17 @@ testPackage(
         assert.equal(code, 1, err);
       }
     });
+    await test.step("an older Node.js is refused in one line", async () => {
+      await there.write(
+        "older.cjs",
+        "delete Map.prototype.getOrInsertComputed;",
+      );
+      const { code, err } = await there.run(
+        "node --require ./older.cjs node_modules/.bin/glomers --version",
+      );
+      assert.equal(code, 2);
+      assert.match(err, /^glomers requires Node.js 26 or later, not v.*\n$/);
+    });
     await test.step("the help lists only commands that exist", async () => {
       const { code, out } = await there.run("npx glomers");
       assert.equal(code, 0);

@@ -3,7 +3,6 @@
  *
  * @module
  */
-
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { projectFileMode } from "@glomers/exercises";
@@ -32,7 +31,6 @@ export function createProject(root: string, language: Language): Project {
   const files = projectTemplate(language.id);
   files.set(WORKFLOW_FILE, formatWorkflow(language));
   if (language.id === "typescript") addTest(files);
-
   for (const [name, text] of files) {
     const path = join(root, name);
     mkdirSync(dirname(path), { recursive: true });
