@@ -63,6 +63,8 @@ Deno.test("txn: under faults, replies are immediate and causal, and copies conve
     network.delayServices(12_000);
     network.cutRandomLinks();
     await timeUntilUp(cluster, ids);
+    // A node may answer `init` before its clock is safe, which ends its startup.
+    for (const id of ids) await transact(cluster, id, [id]);
 
     // Each node writes increasing values to the key that has its name.
     const latest: Value[] = ids.map(() => null);

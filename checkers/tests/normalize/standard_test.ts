@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { jsonLinesOf } from "../../history/compact/json_lines.ts";
 import { readRecords } from "../../reading/formats/read.ts";
 import { knownModel } from "../../reading/models/by_name.ts";
+import { requireEvidence } from "../../pipeline/evidence.ts";
 import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
 import {
   canCheckStandard,
@@ -39,7 +40,11 @@ async function compare(
   if (!standard || !canCheckStandard(standard, checker)) return undefined;
   const compact = {
     ...standard,
-    result: checkStandard(standard.history, checker, options),
+    result: requireEvidence(
+      standard.history,
+      checker,
+      checkStandard(standard.history, checker, options),
+    ),
   };
 
   const recording = interpret(file, { map: [], strict: false });
