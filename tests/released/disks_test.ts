@@ -137,7 +137,6 @@ const disks = [
   { commit: "378cadff", lastWrite: 3 },
   { commit: "4542b9c6", lastWrite: 2 },
   { commit: "8c730837", lastWrite: 1 },
-  { commit: "d1178ba0", lastWrite: 1 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

@@ -26,7 +26,6 @@ export const RELEASES: readonly string[] = [
   "378cadff",
   "4542b9c6",
   "8c730837",
-  "d1178ba0",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

@@ -43,8 +43,6 @@ const runs = [
   { of: "4542b9c6", name: "broadcast", operations: 17, messages: 92 },
   { of: "8c730837", name: "lin-kv", operations: 47, messages: 302 },
   { of: "8c730837", name: "broadcast", operations: 17, messages: 85 },
-  { of: "d1178ba0", name: "lin-kv", operations: 47, messages: 284 },
-  { of: "d1178ba0", name: "broadcast", operations: 20, messages: 130 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
