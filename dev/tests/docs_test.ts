@@ -52,6 +52,7 @@ import { syntax as judge } from "../tools/judge/main.ts";
 import { syntax as compare } from "../tools/compare/syntax.ts";
 import { parseBenchOptions, selectAreas } from "../bench/main.ts";
 import { needs } from "@glomers/test-support";
+import manifest from "../../package.json" with { type: "json" };
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
@@ -656,6 +657,18 @@ Deno.test("docs: every JSON example is a message body", () => {
       const body: unknown = JSON.parse(block);
       assert.ok(record(json).test(body) && string.test(body.type), block);
     }
+  }
+});
+
+Deno.test("docs: every CI recipe installs the Node.js that the package requires", () => {
+  const required = manifest.engines.node.replace(">=", "");
+  const recipes = pages.flatMap((page) => blocks(page, "yaml"))
+    .filter((recipe) => recipe.includes("npm ci"));
+  assert.ok(recipes.length > 0);
+  for (const recipe of recipes) {
+    const versions = recipe.match(/(?<=node-version: |image: node:)\d+/g) ?? [];
+    const installations = recipe.match(/npm ci/g)!;
+    assert.deepEqual(versions, installations.map(() => required), recipe);
   }
 });
 
