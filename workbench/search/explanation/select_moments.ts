@@ -63,6 +63,7 @@ export function selectMoments(
     index <= (backbone.last?.index ?? Infinity);
   const essential = [
     ...backbone.moments,
+    ...citedMessages(index),
     ...losses.flatMap(firstAndLast).slice(0, MAX_LOSSES),
     ...erasingMessages(losses.flat()).slice(0, MAX_LOSSES),
     ...stall?.moments ?? [],
@@ -122,6 +123,13 @@ export function selectMoments(
     LINES_PER_FAULT * Math.min(deviations.length, FEW_FAULTS);
   const major = fill(lines, MIN_SCORE);
   return { major, all: fill(VERBOSE_LINES, 0), backbone, stall, doubleStore };
+}
+
+/** Returns the arrivals and losses of the messages in the finding's timeline. */
+function citedMessages(index: MessageIndex): Moment[] {
+  return (index.record.finding?.steps ?? []).flatMap(({ message, isContext }) =>
+    message === undefined || isContext ? [] : index.endsOf(message)
+  );
 }
 
 /** Returns all faults if they are few, or else the faults of messages if those are. */

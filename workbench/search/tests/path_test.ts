@@ -21,11 +21,18 @@ async function pathOf(
     file,
     ...`${flags} --latency 5 --seed 1`.split(" "),
   ]);
+  const { events, ...verdict } = await seeds.run({ run, want: "events" });
   const { explanation } = await explainFailure(
-    { run, verdict: await seeds.run({ run }) },
+    { run, verdict },
     new ShrinkBudget(seeds, Infinity),
   );
-  assert.ok(explanation);
+  assert.ok(explanation && events?.finding);
+  const shown = explanation.timeline.filter(({ isMinor }) => !isMinor)
+    .map(({ text }) => text).join("\n");
+  for (const { message, isContext } of events.finding.steps) {
+    if (message === undefined || isContext) continue;
+    assert.match(shown, new RegExp(`#${message}\\b`));
+  }
   return (width) =>
     formatExplanation(explanation, {
       finding: undefined,
@@ -74,6 +81,38 @@ Deno.test("path: a stuck node shows its open request and its unchanged variables
     );
     assert.deepEqual(narrow.split(/\s+/), text.split(/\s+/));
   });
+});
+
+Deno.test("path: the messages that a finding cites are shown, and most others are not", async () => {
+  const format = await pathOf(
+    `import { json, message } from "glomers";
+    export default (node) => {
+      // The state is in an opaque object, as if the node were a process.
+      const state = new WeakMap([[node, { values: [], lock: Promise.resolve() }]]);
+      const exclusively = (action) =>
+        state.get(node).lock = state.get(node).lock.then(action);
+      const copy = message("copy", { value: json }, {});
+      node.on(copy, ({ value }) => exclusively(() => {
+        state.get(node).values.push(value);
+        return { type: "copy_ok" };
+      }));
+      node.serve("broadcast", {
+        topology: () => ({ type: "topology_ok" }),
+        read: () => ({ type: "read_ok", messages: state.get(node).values }),
+        broadcast: ({ message }) => exclusively(async () => {
+          state.get(node).values.push(message);
+          for (const peer of node.peers) {
+            await node.rpc(peer, copy({ value: message }), { timeout: 60000 });
+          }
+          return { type: "broadcast_ok" };
+        }),
+      });
+    };`,
+    "-w broadcast --node-count 5 --rate 100 --time-limit 0.3 --availability total",
+  );
+  const text = format(Infinity);
+  const omitted = Number(/(\d+) other messages omitted/.exec(text)?.[1]);
+  assert.ok(omitted > 2 * text.match(/#\d+/g)!.length, text);
 });
 
 Deno.test("path: both events that stored one write are shown", async () => {
