@@ -72,10 +72,7 @@ export function merge(paths: readonly string[]): number {
       findings: tally.examples,
       unreproduced: tally.toJSON().unreproduced,
     },
-    // The summary of a search is empty if every seed was valid.
-    text: tally.valid === true
-      ? tally.summary() || "No seed failed."
-      : tally.summary(),
+    text: tally.summary(),
   });
   return tally.exitCode;
 }

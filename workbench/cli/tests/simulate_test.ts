@@ -97,6 +97,16 @@ Deno.test(
   },
 );
 
+Deno.test("simulate: only a search without failures ends by saying so", async () => {
+  const passed = await simulate(
+    `-w echo --program ${root}echo.ts --time-limit 2 --seeds 2`,
+  );
+  assert.equal(passed.out.trim().split("\n").at(-1), "No seed failed.");
+  const failed = await simulate(`${FAILING} --seeds 50 --seed base`);
+  assert.equal(failed.code, 1);
+  assert.doesNotMatch(failed.out, /No seed failed/);
+});
+
 Deno.test("simulate: a nemesis that cannot inject its fault is reported once", async () => {
   const { code, out } = await simulate(
     `-w echo --program ${root}echo.ts --node-count 2 --time-limit 3 --seeds 4 ` +

@@ -271,7 +271,7 @@ export class Tally {
   }
 
   /**
-   * Formats the totals. Returns "" if there is nothing to report.
+   * Formats the totals. Returns "" if the example of a failure says it all.
    *
    * @param seconds the duration of the search; if omitted, no throughput is
    * shown
@@ -281,7 +281,8 @@ export class Tally {
       ? this.#formatSoak(seconds)
       : this.#formatSimulation();
     const thrown = withUncaught("", { uncaughtExceptions: this.#uncaught });
-    return [text, thrown].filter(Boolean).join("\n");
+    const summary = [text, thrown].filter(Boolean).join("\n");
+    return summary === "" && this.valid === true ? "No seed failed." : summary;
   }
 
   #formatSimulation(): string {
