@@ -194,6 +194,7 @@ Deno.test("run_challenges: a wrong command line is rejected with a reason", asyn
     "3e --max-wait 9",
     "1 --node-count 3",
     "1 --shrink",
+    "2 --program node.ts",
     "1 --allow-loss-on-kill",
     "--ful",
     "7",

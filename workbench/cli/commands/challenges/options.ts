@@ -70,6 +70,11 @@ function explainUnknownFlag(
       calledAs("test")
     } -w WORKLOAD --bin FILE`;
   }
+  if (name === "program") {
+    return `a challenge runs an executable file, as in ${
+      calledAs(challenge)
+    } --bin FILE`;
+  }
   if (testFlags.has(name) || workloadFlagNamed(name) !== undefined) {
     return `a challenge runs with fly.io's flags; to set ${flag}, use ${
       calledAs("test")

@@ -69,7 +69,10 @@ function run(args: readonly string[]): number {
     inform("deno.json now imports glomers/testing from this installation.");
   }
   if (count > 0 && existsSync(join(root, WORKFLOW_FILE))) {
-    inform("To update the workflow too, copy .github/ from a new project.");
+    inform(
+      "The workflow runs its own copy of glomers, which was not changed. To " +
+        "update it, copy .github/ from a new project.",
+    );
   }
   return 0;
 }
