@@ -9,8 +9,8 @@ import { RUNS_EVERY_TEST } from "@glomers/solutions/sizes";
 import { withSlashes } from "@glomers/common/platform";
 
 /**
- * The number of files per thread. Each thread spends seconds on loading and
- * optimizing the same code, so the groups are large unless their tests are slow.
+ * The approximate number of files per thread. Each thread spends seconds on loading
+ * and optimizing the same code, so the groups are large unless their tests are slow.
  */
 const SHARE = RUNS_EVERY_TEST
   ? { pages: 12, commands: 8, others: 40, checkers: 20 }
@@ -35,8 +35,14 @@ export function groupByThread(paths: readonly string[]): string[][] {
     .flatMap((kind) => chunks(byKind[kind] ?? [], SHARE[kind]));
 }
 
-const chunks = <T>(all: readonly T[], size: number): T[][] =>
-  all.flatMap((_, i) => i % size === 0 ? [all.slice(i, i + size)] : []);
+/** Splits files evenly, so that a few remaining ones need no thread of their own. */
+function chunks(paths: readonly string[], share: number): string[][] {
+  const count = Math.max(1, Math.round(paths.length / share));
+  const size = Math.ceil(paths.length / count);
+  return paths.flatMap((_, i) =>
+    i % size === 0 ? [paths.slice(i, i + size)] : []
+  );
+}
 
 /** Writes modules that each import a thread's files, and returns their paths. */
 export function writeThreads(

@@ -17,6 +17,14 @@ Deno.test("run_tests: each file is assigned to one thread, and browser tests run
   assert.deepEqual(threads.flat().toSorted(), all.toSorted());
 });
 
+Deno.test("run_tests: no thread is started for a few remaining files", () => {
+  for (let count = 100; count < 500; count += 7) {
+    const paths = Array.from({ length: count }, (_, i) => `a${i}_test.ts`);
+    const sizes = groupByThread(paths).map(({ length }) => length);
+    assert.ok(Math.min(...sizes) > Math.max(...sizes) / 2, `${sizes}`);
+  }
+});
+
 Deno.test(
   "run_tests: only the named files run, and their results are reported",
   needs("slow"),
