@@ -137,6 +137,7 @@ const disks = [
   { commit: "378cadff", lastWrite: 3 },
   { commit: "4542b9c6", lastWrite: 2 },
   { commit: "8c730837", lastWrite: 1 },
+  { commit: "828c8ef9", lastWrite: 2 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

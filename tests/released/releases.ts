@@ -26,6 +26,7 @@ export const RELEASES: readonly string[] = [
   "378cadff",
   "4542b9c6",
   "8c730837",
+  "828c8ef9",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

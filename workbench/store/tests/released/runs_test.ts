@@ -43,6 +43,8 @@ const runs = [
   { of: "4542b9c6", name: "broadcast", operations: 17, messages: 92 },
   { of: "8c730837", name: "lin-kv", operations: 47, messages: 302 },
   { of: "8c730837", name: "broadcast", operations: 17, messages: 85 },
+  { of: "828c8ef9", name: "lin-kv", operations: 47, messages: 302 },
+  { of: "828c8ef9", name: "broadcast", operations: 18, messages: 109 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
