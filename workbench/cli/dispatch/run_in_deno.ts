@@ -27,7 +27,7 @@ import { restart } from "./hand_over.ts";
 import { EXECUTABLE } from "./invocation.ts";
 
 /** The version of Deno to install. */
-const VERSION = "2.9.6";
+const VERSION = "2.9.9";
 const OLDEST = [2, 9];
 
 /** Arranges for Deno to be downloaded if a node turns out to need it. */
