@@ -138,6 +138,7 @@ const disks = [
   { commit: "4542b9c6", lastWrite: 2 },
   { commit: "8c730837", lastWrite: 1 },
   { commit: "828c8ef9", lastWrite: 2 },
+  { commit: "4a8975e0", lastWrite: 3 },
 ];
 
 for (const [i, { commit, lastWrite }] of disks.entries()) {

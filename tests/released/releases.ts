@@ -27,6 +27,7 @@ export const RELEASES: readonly string[] = [
   "4542b9c6",
   "8c730837",
   "828c8ef9",
+  "4a8975e0",
 ];
 
 /** The release with which benchmarks and comparisons are made. */

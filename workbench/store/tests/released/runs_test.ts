@@ -45,6 +45,8 @@ const runs = [
   { of: "8c730837", name: "broadcast", operations: 17, messages: 85 },
   { of: "828c8ef9", name: "lin-kv", operations: 47, messages: 302 },
   { of: "828c8ef9", name: "broadcast", operations: 18, messages: 109 },
+  { of: "4a8975e0", name: "lin-kv", operations: 46, messages: 290 },
+  { of: "4a8975e0", name: "broadcast", operations: 17, messages: 111 },
 ];
 
 for (const [i, { of, name, operations, messages }] of runs.entries()) {
