@@ -48,10 +48,12 @@ Deno.test("version: only the changelog repeats it", () => {
   assert.deepEqual(stating.sort(), ["CHANGELOG.md", "package.json"]);
 });
 
-Deno.test("version: run.sh and the npm package install the same Deno", () => {
+Deno.test("version: run.sh, run.cmd and the npm package install the same Deno", () => {
   const ofScript = /^version=(\S+)$/m.exec(read("run.sh"))?.[1];
+  const ofWindows = /^set "GLOMERS_VERSION=(\S+)"$/m.exec(read("run.cmd"))?.[1];
   const ofPackage = /^const VERSION = "(\S+)";$/m
     .exec(read("workbench/cli/dispatch/run_in_deno.ts"))?.[1];
   assert.ok(ofScript);
+  assert.equal(ofWindows, ofScript);
   assert.equal(ofPackage, ofScript);
 });
